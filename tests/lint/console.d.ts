@@ -162,7 +162,7 @@ declare namespace Api {
     members?: number;
     topics: (QueueTotals & { topic: string })[];
     partitionStates: (QueueCounts & { topic: string; partition: number; start: number; problem?: string })[];
-    stuck: { topic: string; partition: number; offset: number; deliveryCount: number; waiting: number; retryInMs?: number; sourceTopic?: string; key: string }[];
+    stuck: { topic: string; partition: number; offset: number; deliveryCount: number; waiting: number; waitingIsPartial?: boolean; retryInMs?: number; sourceTopic?: string; key: string }[];
     incomplete?: string;
   }
 
@@ -413,6 +413,8 @@ declare namespace Api {
     lag: number;
     lagIsPartial?: boolean;
     lagMs?: number;
+    lagMsIsPartial?: boolean;
+    memberCount: number;
     history: { from: number; stepMs: number; lag: (number | null)[] };
     partitions: GroupPartition[];
   }

@@ -68,7 +68,7 @@ const Stalls = ({ group, stalledMs }) => {
           ),
         ),
       ),
-      stalled.length > MAX_LISTED_STALLS && p(`And ${plural(stalled.length - MAX_LISTED_STALLS, 'more partition')}.`),
+      stalled.length > MAX_LISTED_STALLS && p(`And ${plural(stalled.length - MAX_LISTED_STALLS, 'more partition')} on this page.`),
     )
   );
 };
@@ -78,9 +78,13 @@ const LagChart = ({ from, stepMs, lag }) =>
   lag.length > 1 && section({ class: 'charts' }, Chart({ title: 'Lag', format: count, fromMs: from, stepMs, series: [{ name: 'records', values: lag }] }));
 
 /** @param {Api.Group} group */
-const Members = ({ members }) =>
+const timeLagOf = ({ lagMs, lagMsIsPartial }) => (lagMs ? `${lagMsIsPartial ? 'at least ' : ''}${duration(lagMs)}` : 'unknown');
+
+/** @param {Api.Group} group */
+const Members = ({ members, memberCount }) =>
   section(
     h2('Members'),
+    members.length < memberCount && p({ class: 'hint' }, `Showing ${count(members.length)} of ${count(memberCount)}.`),
     members.length === 0
       ? p({ class: 'hint' }, 'The group has no active members.')
       : Table({
@@ -133,7 +137,7 @@ const Details = component((/** @type {{ group: Api.Group, after?: string }} */ {
       { class: 'facts' },
       span({ class: 'fact' }, 'State ', strong(stateOf(group))),
       span({ class: 'fact' }, 'Lag ', strong(lagOf(group))),
-      Boolean(group.lagMs) && span({ class: 'fact' }, 'Time lag ', strong(duration(group.lagMs))),
+      Boolean(group.lagMs || group.lagMsIsPartial) && span({ class: 'fact' }, 'Time lag ', strong(timeLagOf(group))),
       group.coordinator >= 0 && span({ class: 'fact' }, 'Coordinator ', strong(`broker ${group.coordinator}`)),
       group.assignor && span({ class: 'fact' }, 'Assignor ', strong(group.assignor)),
     ),

@@ -15,8 +15,11 @@ import { Pager, Table } from '../parts/table.js';
 const REFRESH_MS = 3000;
 const HIGH_LAG_MS = 60_000;
 
-/** @param {{ lagMs?: number }} row */
-const TimeLag = ({ lagMs }) => span({ class: (lagMs ?? 0) > HIGH_LAG_MS ? 'late' : '' }, duration(lagMs));
+/** @type {(lag?: number, allChecked?: boolean) => string} */
+const atLeast = (lag, allChecked = true) => (lag && !allChecked ? 'at least ' : '');
+
+/** @param {{ lagMs?: number, allChecked?: boolean }} row */
+const TimeLag = ({ lagMs, allChecked }) => span({ class: (lagMs ?? 0) > HIGH_LAG_MS ? 'late' : '' }, atLeast(lagMs, allChecked), duration(lagMs));
 
 const NoLinks = () =>
   Empty({
@@ -47,7 +50,7 @@ export const Mirrors = component(() => {
               { title: 'Source', kind: 'name wide', cell: ({ from }) => from },
               { title: 'Topics', kind: 'number wide', sort: ({ topics }) => topics, cell: ({ topics }) => count(topics) },
               { title: 'Stopped partitions', kind: 'number wide', sort: (row) => row.stoppedPartitions, cell: (row) => count(row.stoppedPartitions) },
-              { title: 'Lag', kind: 'number', sort: ({ lag }) => lag, cell: ({ lag }) => count(lag) },
+              { title: 'Lag', kind: 'number', sort: ({ lag }) => lag, cell: ({ lag, allChecked }) => atLeast(lag, allChecked) + count(lag) },
               { title: 'Time lag', kind: 'number', sort: ({ lagMs }) => lagMs, cell: TimeLag },
             ],
           }),

@@ -81,10 +81,10 @@ const nameOf = ({ topic, partition }) => `${topic}:${partition}`;
  * Lists each distinct problem once, with the first partition that reports it.
  * @param {Api.Queue} queue
  */
-function Problems({ partitionStates: rows }) {
+function Problems({ partitionStates: rows, problems }) {
   const distinct = rows.filter((row) => row.problem && row === rows.find(({ problem }) => problem === row.problem)).slice(0, MAX_PROBLEMS);
   const items = distinct.map((row) => li({ class: 'error' }, span(strong(nameOf(row)), ' ', sentence(row.problem ?? ''))));
-  return items.length > 0 && section({ class: 'attention', 'aria-label': 'Problems' }, ul(items));
+  return items.length > 0 && section({ class: 'attention', 'aria-label': 'Problems' }, ul(items), problems > items.length && p(`${count(problems)} partitions report problems.`));
 }
 
 /** @param {Api.Queue} queue */
@@ -119,17 +119,18 @@ const StuckKeys = ({ stuck, stuckKeys }) =>
           { title: 'Key', kind: 'name', cell: ({ sourceTopic, key }) => span({ dir: 'auto' }, [sourceTopic, key].filter(Boolean).join(': ') || '(none)') },
           { title: 'Record', kind: 'name', cell: (row) => a({ href: link(['topics', row.topic], { partition: row.partition, from: row.offset }) }, `${nameOf(row)} at ${row.offset}`) },
           { title: 'Deliveries', kind: 'number wide', cell: ({ deliveryCount }) => count(deliveryCount) },
-          { title: 'Waiting', kind: 'number', cell: ({ waiting }) => count(waiting) },
+          { title: 'Waiting', kind: 'number', cell: ({ waiting, waitingIsPartial }) => `${waitingIsPartial ? 'at least ' : ''}${count(waiting)}` },
           { title: 'Next attempt', kind: 'number wide', cell: ({ retryInMs }) => (retryInMs ? `in ${duration(retryInMs)}` : 'now') },
         ],
       }),
   );
 
 /** @param {Api.Queue} queue */
-const Topics = ({ topics }) =>
+const Topics = ({ topics, partitions }) =>
   topics.length > 1 &&
   section(
     h2('Topics'),
+    topics.reduce((sum, topic) => sum + topic.partitions, 0) < partitions && p({ class: 'hint' }, `Showing the ${topics.length} topics with problems or the largest backlog.`),
     Table({
       label: 'Topics',
       rows: topics,

@@ -25,7 +25,7 @@ export function ResetOffsets({ group, reload, onClose }) {
   return FormDialog(
     { title: 'Reset offsets', label: 'Reset', onSubmit: reset, onClose },
     group.members.length > 0 &&
-      p({ class: 'notice' }, `The group has ${plural(group.members.length, 'active member')}. Stop all consumers first, because their commits would overwrite the reset.`),
+      p({ class: 'notice' }, `The group has ${plural(group.memberCount, 'active member')}. Stop all consumers first, because their commits would overwrite the reset.`),
     label('Topic', topics.length > 0 ? select({ name: 'topic' }, topics.map((topic) => option({ value: topic }, topic))) : input({ name: 'topic', required: true, spellcheck: false })),
     PositionFields({ title: 'Reset to', ends: ENDS }),
   );

@@ -252,6 +252,29 @@ class ConsoleTest {
     }
 
     @Test
+    void figuresBeyondTheReadBudgetAreLowerBounds() throws Exception {
+        createQueue("flooded", "flood");
+        browser.go("queues/flooded");
+        String waiting = "[aria-label='Stuck keys'] td:nth-child(4)";
+        browser.awaitTexts(waiting, "1");
+        send("POST", "topics", "{'name': 'heavy', 'partitions': 50}");
+        String large = "x".repeat(900_000);
+        try (var producer = new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < 70; i++) {
+                producer.send(new ProducerRecord<>("flood", "other", large)).get();
+                producer.send(new ProducerRecord<>("heavy", i % 50, "key", large))
+                        .get();
+            }
+        }
+        createGroup("slow", "heavy");
+
+        browser.go("groups/slow");
+        browser.awaitText("Time lag at least");
+        browser.go("queues/flooded");
+        browser.awaitTexts(waiting, "at least 1");
+    }
+
+    @Test
     void storagePageUploadsPendingRecords(@TempDir Path folder, @TempDir Path store) throws Exception {
         try (BraidServer tiered = BraidServer.start(
                         folder,

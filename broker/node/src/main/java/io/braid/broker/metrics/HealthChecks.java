@@ -5,6 +5,7 @@ import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.CertificateIssues;
 import io.braid.broker.operator.HealthIssue;
+import io.braid.broker.operator.SimilarIssues;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.RetentionPause;
 import io.braid.image.TopicLimits;
@@ -28,9 +29,6 @@ import org.apache.kafka.common.protocol.Errors;
 public final class HealthChecks {
     /** The interval at which to call {@link #sample}. */
     public static final long SAMPLE_INTERVAL_MS = 60_000;
-
-    /** The maximum number of issues for one alert, such as lagging groups. */
-    static final int MAX_ISSUES_PER_ALERT = 10;
 
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 60 * MINUTE_MS;
@@ -84,7 +82,10 @@ public final class HealthChecks {
             checks.certificates();
             checks.process();
         });
-        return checks.issues.values().stream().flatMap(List::stream).toList();
+        return checks.issues.values().stream()
+                .map(SimilarIssues::first)
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static String percent(double ratio) {
@@ -105,10 +106,7 @@ public final class HealthChecks {
         }
 
         private void report(Alert alert, HealthIssue issue) {
-            List<HealthIssue> same = issues.computeIfAbsent(alert, none -> new ArrayList<>());
-            if (same.size() < MAX_ISSUES_PER_ALERT) {
-                same.add(issue);
-            }
+            issues.computeIfAbsent(alert, none -> new ArrayList<>()).add(issue);
         }
 
         private double increase(Metric counter, long windowMs) {

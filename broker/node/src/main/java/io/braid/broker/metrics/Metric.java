@@ -264,6 +264,11 @@ enum Metric {
             Kind.GAUGE,
             "queues",
             "The number of queues that this broker leads: one per share group and fetched partition."),
+    QUEUE_INCOMPLETE(
+            "braid.queue.incomplete",
+            Kind.GAUGE,
+            "",
+            "1 if the queue gauges omit groups beyond the first fifty, or a shard that is loading or did not respond, otherwise 0."),
     QUEUE_SESSIONS("braid.queue.sessions", Kind.GAUGE, "sessions", "The number of share sessions on this broker."),
     QUEUE_LOAD_SECONDS(
             "braid.queue.load",

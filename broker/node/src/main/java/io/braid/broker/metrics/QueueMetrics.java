@@ -37,6 +37,7 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
     private final Timer loads;
     private volatile LongSupplier sessions = () -> 0;
     private volatile long partitions;
+    private volatile boolean incomplete;
 
     QueueMetrics(NodeRuntime runtime, Meters meters, MeterRegistry registry) {
         this.runtime = runtime;
@@ -47,6 +48,7 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
             gauges.put(metric, Meters.multiGauge(registry, metric));
         }
         meters.gauge(Metric.QUEUE_PARTITIONS, () -> partitions);
+        meters.gauge(Metric.QUEUE_INCOMPLETE, () -> incomplete ? 1 : 0);
         meters.gauge(Metric.QUEUE_SESSIONS, () -> sessions.getAsLong());
         loads = meters.timer(Metric.QUEUE_LOAD_SECONDS);
     }
@@ -69,6 +71,7 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
     /** Replaces the series of all groups. */
     public void onCensus(QueueCensus.Counts census) {
         partitions = census.partitions();
+        incomplete = census.incomplete();
         gauges.forEach((metric, gauge) -> gauge.register(
                 census.groups().stream().map(group -> row(metric, group)).toList(), true));
     }

@@ -6,6 +6,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.PeerSecurity;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.HealthIssue;
+import io.braid.broker.operator.SimilarIssues;
 import io.braid.image.ClusterImage;
 import io.braid.image.DeadLetterOwner;
 import io.braid.image.MirrorLink;
@@ -38,29 +39,27 @@ public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image, Long
                     "the node is secured, but ports between nodes use plaintext and grant full access",
                     "enable TLS among nodes, or set cluster.allow.plaintext=true if no client can reach these ports"));
         }
-        groupsWithoutOwner().stream()
+        issues.addAll(SimilarIssues.first(groupsWithoutOwner().stream()
                 .sorted()
-                .limit(HealthChecks.MAX_ISSUES_PER_ALERT)
-                .forEach(
-                        group -> issues.add(
-                                Alert.SECURITY_GAP.issue(
-                                        "group " + group,
-                                        "the group's dead letters have no owner, so they bypass ACLs and rate quotas",
-                                        "finish any upgrade, then set errors.deadletterqueue.topic.name again with braid queues configure")));
-        unencryptedLinks()
-                .limit(HealthChecks.MAX_ISSUES_PER_ALERT)
-                .forEach(
-                        link -> issues.add(
-                                Alert.SECURITY_GAP.issue(
-                                        "link " + link.name(),
-                                        "every node and restore point has the link's credentials in plaintext",
-                                        "finish any upgrade, set mirror.secret.key on all brokers, then give new credentials with braid mirror alter")));
-        deletedTokenOwners().stream()
-                .limit(HealthChecks.MAX_ISSUES_PER_ALERT)
-                .forEach(user -> issues.add(Alert.SECURITY_GAP.issue(
+                .map(
+                        group -> Alert.SECURITY_GAP.issue(
+                                "group " + group,
+                                "the group's dead letters have no owner, so they bypass ACLs and rate quotas",
+                                "finish any upgrade, then set errors.deadletterqueue.topic.name again with braid queues configure"))
+                .toList()));
+        issues.addAll(SimilarIssues.first(unencryptedLinks()
+                .map(
+                        link -> Alert.SECURITY_GAP.issue(
+                                "link " + link.name(),
+                                "every node and restore point has the link's credentials in plaintext",
+                                "finish any upgrade, set mirror.secret.key on all brokers, then give new credentials with braid mirror alter"))
+                .toList()));
+        issues.addAll(SimilarIssues.first(deletedTokenOwners().stream()
+                .map(user -> Alert.SECURITY_GAP.issue(
                         "user " + user,
                         "the user no longer exists, but its delegation tokens are still valid",
-                        "finish any upgrade, then create the user and delete it again")));
+                        "finish any upgrade, then create the user and delete it again"))
+                .toList()));
         return issues;
     }
 

@@ -8,6 +8,7 @@ import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.HealthIssues;
+import io.braid.broker.operator.SimilarIssues;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.LocalController;
@@ -216,7 +217,8 @@ class HealthChecksTest {
 
         pass(10);
 
-        assertThat(alerts()).hasSize(HealthChecks.MAX_ISSUES_PER_ALERT);
+        assertThat(alerts()).hasSize(SimilarIssues.MAX_LISTED);
+        assertThat(checks.issues().get(9).message()).endsWith("(only 10 of 50 similar issues are listed)");
     }
 
     @Test

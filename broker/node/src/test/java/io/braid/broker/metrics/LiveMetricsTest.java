@@ -87,7 +87,7 @@ class LiveMetricsTest {
             Map.entry(
                     QueueCensus.Counts.class,
                     new QueueCensus.Counts(
-                            1, List.of(new NamedTotals("g", new QueueTotals(1, 1, 1, 1, 1, 1, 1, 1, 1, 1))))),
+                            1, List.of(new NamedTotals("g", new QueueTotals(1, 1, 1, 1, 1, 1, 1, 1, 1, 1))), true)),
             Map.entry(Function.class, (Function<Uuid, Optional<String>>) id -> Optional.of("topic")),
             Map.entry(
                     Api.class,

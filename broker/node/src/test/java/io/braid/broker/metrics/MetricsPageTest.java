@@ -46,7 +46,8 @@ class MetricsPageTest {
             Principal.ANONYMOUS);
 
     private static void useEverything(NodeMetrics metrics) {
-        metrics.queues().onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE))));
+        metrics.queues()
+                .onCensus(new QueueCensus.Counts(1, List.of(new NamedTotals("workers", QueueTotals.NONE)), false));
         metrics.archive().watchRequests(StoreOperation.PUT, () -> 1, () -> 1, () -> 1, () -> 1);
         metrics.archive().reportBackups(true, 1, true);
         metrics.archive().watchCache(() -> 1, () -> 1, () -> 1);

@@ -18,9 +18,11 @@ import io.braid.broker.queue.core.QueueCore;
 import io.braid.broker.queue.core.QueueMoves;
 import io.braid.broker.queue.core.QueueRequest;
 import io.braid.broker.queue.core.QueueSummary;
+import io.braid.broker.queue.core.StuckLanes;
 import io.braid.broker.queue.core.Suspensions;
 import io.braid.broker.queue.core.TopicIo;
 import io.braid.broker.queue.core.UnloadedQueues;
+import io.braid.broker.queue.read.LogScanner;
 import io.braid.broker.queue.read.Retention;
 import io.braid.broker.queue.read.StatusReader;
 import io.braid.broker.queue.store.CarriedQueues;
@@ -55,6 +57,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -70,6 +73,10 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private static final long FOLLOW_METADATA_MS = 1000;
     private static final int MAX_SENDS_PER_SHARD = 2;
     private static final int MAX_STATUS_READS = 2;
+
+    /** The scans, of about 1 MiB each, that one request may run in a shard to count the waiting records of stuck keys. */
+    private static final int MAX_STUCK_KEY_SCANS = 32;
+
     private static final int MAX_SURVEYS = 2;
 
     /**
@@ -235,13 +242,23 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
 
     @Override
     public CompletableFuture<List<QueueStatus>> describe(int shardId, String group, Set<Uuid> topics, boolean details) {
+        return statuses(shardId, group, topics, details, details ? MAX_STUCK_KEY_SCANS : 0);
+    }
+
+    @Override
+    public CompletableFuture<List<QueueStatus>> summarize(int shardId, String group, boolean details) {
+        return statuses(shardId, group, Set.of(), details, 0);
+    }
+
+    private CompletableFuture<List<QueueStatus>> statuses(
+            int shardId, String group, Set<Uuid> topics, boolean details, int maxScans) {
         return administer(shardId, core -> core.unloaded(group).wideTopics(topics))
                 .thenCompose(wide -> Futures.all(wide.stream()
                         .map(topicId ->
                                 statusSurveys.survey(shardId, topicId).thenApply(survey -> Map.entry(topicId, survey)))
                         .toList()))
                 .thenCompose(surveys -> administer(shardId, core -> list(core, group, topics, surveys)))
-                .thenCompose(listing -> complete(listing, details));
+                .thenCompose(listing -> complete(listing, details, new AtomicInteger(maxScans)));
     }
 
     /** Lists all partitions in one step, so that none is missed while it is packed or unpacked. */
@@ -255,13 +272,31 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
         return listing;
     }
 
-    private CompletableFuture<List<QueueStatus>> complete(UnloadedQueues.Listing listing, boolean details) {
+    private CompletableFuture<List<QueueStatus>> complete(
+            UnloadedQueues.Listing listing, boolean details, AtomicInteger scansLeft) {
         ConcurrencyLimiter limit = new ConcurrencyLimiter(MAX_STATUS_READS);
         return Futures.all(listing.unread().stream()
-                        .map(summary -> limit.submit(() -> status(summary, details)))
+                        .map(summary -> limit.submit(() -> status(summary, details)
+                                .thenCompose(status -> countWaiting(summary, status, scansLeft))))
                         .toList())
                 .thenApply(read -> Stream.concat(read.stream(), listing.complete().stream())
                         .toList());
+    }
+
+    /** Leaves the counts as lower bounds if the scans are used up, or if the log is unavailable. */
+    private CompletableFuture<QueueStatus> countWaiting(
+            QueueSummary summary, QueueStatus status, AtomicInteger scansLeft) {
+        if (status.stuck().isEmpty() || scansLeft.getAndDecrement() <= 0) {
+            return CompletableFuture.completedFuture(status);
+        }
+        StuckLanes lanes = summary.stuckLanes().orElseThrow();
+        return reads.read(
+                        new QueueReads.Request(status.id(), lanes.fromOffset(), lanes.readsCommitted(), false, null),
+                        (log, mayBlock) -> lanes.count(
+                                status,
+                                scan -> new LogScanner(log, scan, topic -> -1).run(),
+                                () -> scansLeft.getAndDecrement() > 0))
+                .exceptionally(thrown -> status);
     }
 
     /** An unreadable log must not hide the status, which reports that problem. */

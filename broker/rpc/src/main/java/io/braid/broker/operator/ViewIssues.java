@@ -10,7 +10,6 @@ import java.util.TreeMap;
 
 /** Finds the shards that make a view less available than a moved topic, because other topics keep them from following it. Pure. */
 public final class ViewIssues {
-    private static final int MAX_ISSUES = 10;
 
     private ViewIssues() {}
 
@@ -27,7 +26,7 @@ public final class ViewIssues {
                 }
             });
         }
-        return byShard.values().stream().limit(MAX_ISSUES).toList();
+        return SimilarIssues.first(byShard.values());
     }
 
     private static boolean isWeaker(List<Integer> left, List<Integer> home) {

@@ -94,4 +94,24 @@ public final class LedQueuesResponse extends ReplicationMessage {
         deletedTopics = in.readList(ByteReader::readUuid);
         redriven = in.readVarlong();
     }
+
+    @Override
+    protected void encodeExtension(ByteWriter out) {
+        List<Boolean> counted = queues.stream()
+                .flatMap(queue -> queue.stuck().stream())
+                .map(QueueStatus.StuckKey::counted)
+                .toList();
+        if (counted.contains(true)) {
+            counted.forEach(out::writeBoolean);
+        }
+    }
+
+    @Override
+    protected void decodeExtension(ByteReader in) {
+        queues = queues.stream()
+                .map(queue -> queue.withStuck(queue.stuck().stream()
+                        .map(key -> key.withWaiting(key.waiting(), in.readBoolean()))
+                        .toList()))
+                .toList();
+    }
 }

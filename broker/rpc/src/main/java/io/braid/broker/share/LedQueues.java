@@ -22,6 +22,11 @@ public interface LedQueues {
      */
     CompletableFuture<List<QueueStatus>> describe(int shardId, String group, Set<Uuid> topics, boolean details);
 
+    /** Like {@link #describe} for all topics, but need not count the waiting records of stuck keys. */
+    default CompletableFuture<List<QueueStatus>> summarize(int shardId, String group, boolean details) {
+        return describe(shardId, group, Set.of(), details);
+    }
+
     /** Replaces the state of queues with new start offsets, and drops their locks. */
     CompletableFuture<Void> reset(int shardId, Map<QueueId, Long> startOffsets);
 

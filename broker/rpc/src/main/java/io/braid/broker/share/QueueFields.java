@@ -48,6 +48,9 @@ public record QueueFields(long nowMs) {
         fields.put("offset", key.offset());
         fields.put("deliveryCount", key.deliveryCount());
         fields.put("waiting", key.waiting());
+        if (!key.counted()) {
+            fields.put("waitingIsPartial", true);
+        }
         if (key.retryAtMs() > nowMs) {
             fields.put("retryInMs", key.retryAtMs() - nowMs);
         }

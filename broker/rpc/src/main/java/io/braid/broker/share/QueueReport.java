@@ -1,7 +1,9 @@
 package io.braid.broker.share;
 
 import io.braid.broker.share.QueueStatus.StuckKey;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A bounded summary of a group's queues. Each list has the most urgent entries first, and may be truncated. Immutable.
@@ -39,5 +41,25 @@ public record QueueReport(
     /** Returns whether all shards responded, and none has a queue. */
     public boolean isEmpty() {
         return totals.partitions() == 0 && incomplete.isEmpty();
+    }
+
+    /** Returns the indexes of the stuck keys with an exact count, which are sent separately so that older releases skip them. */
+    public List<Integer> countedKeys() {
+        return IntStream.range(0, stuck.size())
+                .filter(i -> stuck.get(i).key().counted())
+                .boxed()
+                .toList();
+    }
+
+    /** Restores the result of {@link #countedKeys} after decoding. */
+    public QueueReport withCountedKeys(List<Integer> indexes) {
+        List<Stuck> marked = new ArrayList<>();
+        for (Stuck one : stuck) {
+            marked.add(new Stuck(
+                    one.topic(),
+                    one.partition(),
+                    one.key().withWaiting(one.key().waiting(), indexes.contains(marked.size()))));
+        }
+        return new QueueReport(totals, topics, partitions, marked, incomplete);
     }
 }

@@ -38,8 +38,30 @@ public record QueueStatus(
      *
      * @param topic the source topic in a view, otherwise ""
      * @param key the start of the record's key, decoded as UTF-8; it is record data, so showing it requires READ
-     * @param waiting the number of later records with this key that the queue has read
+     * @param waiting the number of later records with this key
      * @param retryAtMs the end of the backoff, or 0
+     * @param counted whether {@code waiting} is exact; otherwise it is a lower bound
      */
-    public record StuckKey(String topic, String key, long offset, int deliveryCount, long waiting, long retryAtMs) {}
+    public record StuckKey(
+            String topic, String key, long offset, int deliveryCount, long waiting, long retryAtMs, boolean counted) {
+        public StuckKey withWaiting(long records, boolean exact) {
+            return new StuckKey(topic, key, offset, deliveryCount, records, retryAtMs, exact);
+        }
+    }
+
+    public QueueStatus withStuck(List<StuckKey> keys) {
+        return new QueueStatus(
+                id,
+                startOffset,
+                backlog,
+                inFlight,
+                retrying,
+                delayed,
+                oldestTimestampMs,
+                stuckKeys,
+                pendingDeadLetters,
+                deadLetters,
+                keys,
+                problem);
+    }
 }

@@ -1,7 +1,6 @@
 package io.braid.broker.http.group;
 
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.handler.Futures;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -9,13 +8,11 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Paging;
-import io.braid.broker.http.record.RecordSource;
 import io.braid.broker.operations.GroupLag;
 import io.braid.broker.operations.GroupOperations;
 import io.braid.broker.operations.GroupPartition;
 import io.braid.broker.operations.LagSum;
 import io.braid.image.ClusterImage;
-import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupMembersRequest;
@@ -24,14 +21,13 @@ import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.LagSeries;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PartitionCursor;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,9 +36,6 @@ import org.apache.kafka.common.internals.Topic;
 
 /** Describes one group: its members, and its lag in records and in time. Used by one thread at a time. */
 final class GroupView {
-    /** The byte limit for fetching timestamps of unconsumed records. The topics of a page share it equally. */
-    private static final int MAX_FETCH_BYTES = 2 << 20;
-
     private static final int LAG_SECONDS = 20;
 
     private final Cluster cluster;
@@ -104,31 +97,23 @@ final class GroupView {
         return Fields.of("lag", lag.records()).withIf(!lag.complete(), "lagIsPartial", true);
     }
 
-    /**
-     * Returns the timestamp of the first unconsumed record of each partition. A partition is omitted if the client may
-     * not read it or a single fetch does not return the record.
-     */
-    private CompletableFuture<Map<TopicPartition, Long>> waitingSince(List<GroupPartition> rows) {
-        Map<String, Map<Integer, Long>> lagging = new TreeMap<>();
-        for (GroupPartition row : rows) {
-            if (row.lag().orElse(0L) > 0) {
-                lagging.computeIfAbsent(row.name().topic(), name -> new TreeMap<>())
-                        .put(row.name().partition(), row.committed().orElseThrow());
-            }
-        }
-        int bytesPerTopic = MAX_FETCH_BYTES / Math.max(1, lagging.size());
-        Map<TopicPartition, Long> since = new ConcurrentHashMap<>();
-        List<CompletableFuture<Void>> responses = new ArrayList<>();
-        lagging.forEach((name, positions) -> {
-            Optional<TopicImage> topic = cluster.image().topic(name);
-            if (topic.isPresent()) {
-                responses.add(new RecordSource(client, topic.get())
-                        .timesAt(positions, bytesPerTopic)
-                        .thenAccept(times -> times.forEach(
-                                (partition, time) -> since.put(new TopicPartition(name, partition), time))));
-            }
+    /** Measures the partitions of this response first, and then the group's others, by descending lag. */
+    private CompletableFuture<TimeLags> timeLags(
+            GroupPartitionsResponse page, List<GroupPartition> shown, GroupLag lag) {
+        CompletableFuture<GroupPartitionsResponse> firstPage = from.isStart()
+                ? CompletableFuture.completedFuture(page)
+                : new GroupOperations(client, group).partitions(PartitionCursor.START);
+        return firstPage.thenCompose(first -> {
+            Comparator<GroupPartition> order =
+                    Comparator.comparingLong(row -> -row.lag().orElse(0L));
+            Map<TopicPartition, GroupPartition> rows = new LinkedHashMap<>();
+            Stream.concat(
+                            shown.stream().sorted(order),
+                            GroupPartition.of(first).stream().sorted(order))
+                    .forEachOrdered(row -> rows.putIfAbsent(row.name(), row));
+            boolean all = first.next().isStart() || (lag.complete() && lag.records() == 0);
+            return TimeLags.measure(client, cluster.image(), rows.values(), all);
         });
-        return Futures.all(responses).handle((done, failure) -> since);
     }
 
     private CompletableFuture<Response> respond(
@@ -139,16 +124,15 @@ final class GroupView {
         Optional<String> next = more && !shown.isEmpty()
                 ? Optional.of(shown.get(shown.size() - 1).name()).map(last -> last.topic() + ":" + last.partition())
                 : Optional.empty();
-        return waitingSince(shown).thenApply(since -> respond(members, shown, lag, since, next));
+        return timeLags(page, shown, lag).thenApply(times -> respond(members, shown, lag, times, next));
     }
 
     private Response respond(
             GroupMembersResponse members,
             List<GroupPartition> rows,
             GroupLag lag,
-            Map<TopicPartition, Long> since,
+            TimeLags times,
             Optional<String> next) {
-        long nowMs = client.runtime().wallMs();
         // An older coordinator reports no partition counts, and only this page is known.
         Map<String, Integer> held = new HashMap<>();
         rows.forEach(row -> row.member().ifPresent(member -> held.merge(member.id(), 1, Integer::sum)));
@@ -160,8 +144,6 @@ final class GroupView {
                     .with("host", member.host())
                     .with("partitions", members.partitionCount(i).orElse(held.getOrDefault(member.id(), 0)));
         });
-        Map<TopicPartition, Long> lagsMs = new HashMap<>();
-        since.forEach((partition, timeMs) -> lagsMs.put(partition, Math.max(0, nowMs - timeMs)));
         return Response.json(Fields.of("id", group)
                 .with("type", members.group().type())
                 .with("state", members.group().state())
@@ -170,9 +152,9 @@ final class GroupView {
                 .with("memberCount", members.group().members())
                 .with("members", memberRows)
                 .withAll(lagFields(lag))
-                .with("lagMs", lagsMs.values().stream().max(Long::compare))
+                .withAll(times.maximum())
                 .with("history", history(members.lags()))
-                .with("partitions", rows.stream().map(row -> fields(row, lagsMs.getOrDefault(row.name(), -1L))))
+                .with("partitions", rows.stream().map(row -> fields(row, times.of(row.name()))))
                 .with("next", next));
     }
 

@@ -80,7 +80,7 @@ public final class QueueRoutes {
                 .call(request, DescribeQueuesResponse.class)
                 .thenCombineAsync(
                         summary,
-                        (response, group) -> toResponse(call, request, response.report(), group),
+                        (response, group) -> toResponse(call, request, response.countedReport(), group),
                         call.client().executor());
     }
 

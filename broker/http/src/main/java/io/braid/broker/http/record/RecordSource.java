@@ -4,7 +4,6 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.broker.reader.Fetched;
-import io.braid.broker.reader.RecordScan;
 import io.braid.image.TopicImage;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
@@ -40,6 +39,7 @@ public final class RecordSource {
     private static final int FETCH_VERSION = 13;
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
+    private static final int PEEK_BYTES = 4 << 10;
 
     /** A leader expects a repeated request if retention deletes a segment during a read. */
     private static final long FIRST_PAUSE_MS = 20;
@@ -240,25 +240,15 @@ public final class RecordSource {
         return fetched;
     }
 
-    /**
-     * Returns the timestamp of the first record at or after each position. Partitions for which a single fetch returns
-     * no record are omitted.
-     */
-    public CompletableFuture<Map<Integer, Long>> timesAt(Map<Integer, Long> positions, int maxBytes) {
-        return fetchOnce(positions, maxBytes, 0).thenApply(all -> {
-            Map<Integer, Long> times = new TreeMap<>();
-            for (Fetched fetched : all) {
-                RecordScan.forEach(
-                        fetched,
-                        positions.get(fetched.partition()),
-                        record -> {
-                            times.put(fetched.partition(), record.timestamp());
-                            return false;
-                        },
-                        (offset, timestampMs, size) -> times.putIfAbsent(fetched.partition(), timestampMs));
-            }
-            return times;
-        });
+    /** Fetches the first batches at or after an offset, or at the log start if that is higher. Does not wait for a quota. */
+    public CompletableFuture<Fetched> peek(int partition, long offset) {
+        return fetchOnce(Map.of(partition, offset), PEEK_BYTES, 0)
+                .thenCompose(fetched -> fetched.get(0).error() == Errors.OFFSET_OUT_OF_RANGE
+                        ? offsets(List.of(partition), EARLIEST)
+                                .thenCompose(starts -> fetchOnce(
+                                        Map.of(partition, Math.max(offset, starts.get(partition))), PEEK_BYTES, 0))
+                        : CompletableFuture.completedFuture(fetched))
+                .thenApply(fetched -> fetched.get(0));
     }
 
     Executor eventLoop() {

@@ -2,6 +2,7 @@ package io.braid.broker.node.http;
 
 import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -22,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -493,6 +495,59 @@ class HttpInterfaceTest {
         assertThat(records.at("/0/size").asInt()).isGreaterThan(9 << 20);
         assertThat(records.at("/1/value").asText()).isEqualTo("x");
         assertThat(http.get("/v1/topics/large/records/0/0").status()).isEqualTo(413);
+    }
+
+    @Test
+    void timeLagCoversLargeBatchesAndOtherPages() throws Exception {
+        http.post("/v1/topics", "{'name': 'aged', 'partitions': 12}");
+        long nowMs = System.currentTimeMillis();
+        for (int partition = 0; partition < 12; partition++) {
+            http.post(
+                    "/v1/topics/aged/records",
+                    "{'partition': " + partition + ", 'timestamp': " + (nowMs - (partition == 7 ? 10_800_000 : 0))
+                            + ", 'value': '" + "x".repeat(300_000) + "'}");
+        }
+        assertThat(http.get("/v1/topics/aged/records?limit=1&from=time:86400000")
+                        .json()
+                        .get("records"))
+                .hasSize(1);
+        await().until(() -> http.post("/v1/groups/aged/offsets", "{'topic': 'aged', 'to': 'time:86400000'}")
+                        .status()
+                == 200);
+
+        for (String page : List.of("", "?limit=1", "?after=aged:9")) {
+            JsonNode group = http.get("/v1/groups/aged" + page).json();
+            assertThat(group.get("lagMs").asLong()).isGreaterThanOrEqualTo(10_800_000);
+            assertThat(group.has("lagMsIsPartial")).isFalse();
+            assertThat(group.get("partitions")).allMatch(row -> row.has("lagMs"));
+        }
+    }
+
+    @Test
+    void timeLagSkipsDeletedAndAbortedRecordsAndMarkers() throws Exception {
+        http.post("/v1/topics/skipped/records", "{'value': 1}");
+        await().until(() -> http.post("/v1/groups/skipped/offsets", "{'topic': 'skipped', 'to': 'earliest'}")
+                        .status()
+                == 200);
+        try (var admin = node.admin();
+                var producer = node.producer("transactional.id", "skipped")) {
+            admin.deleteRecords(Map.of(new TopicPartition("skipped", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("skipped", new byte[100_000])).get();
+            assertThat(http.get("/v1/groups/skipped").text()).contains("lagMsIsPartial");
+            producer.abortTransaction();
+        }
+        await().untilAsserted(
+                        () -> assertThat(http.get("/v1/groups/skipped").text()).doesNotContain("lagMs"));
+
+        http.post(
+                "/v1/topics/skipped/records",
+                "{'value': 2, 'timestamp': " + (System.currentTimeMillis() - 3_600_000) + "}");
+
+        assertThat(http.get("/v1/groups/skipped").json().path("lagMs").asLong()).isGreaterThanOrEqualTo(3_600_000);
     }
 
     @Test

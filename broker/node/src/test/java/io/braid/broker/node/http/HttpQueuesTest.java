@@ -106,6 +106,32 @@ class HttpQueuesTest {
     }
 
     @Test
+    void stuckKeyCountsTheRecordsThatNoWorkerHasFetched() throws Exception {
+        create("stuck", ", 'share.ordering': 'key'");
+        write("stuck", 5);
+        settle("stuck", "release", receive("stuck", 1));
+        ok("POST", "topics/stuck/records", "{'key': 'other', 'value': 1}");
+        write("stuck", 7);
+
+        assertThat(describe("stuck")).contains("\"waiting\":11,").doesNotContain("waitingIsPartial");
+    }
+
+    @Test
+    void stuckKeyInAViewCountsOnlyItsOwnTopic() throws Exception {
+        ok("POST", "topics", "{'name': 'tenants', 'viewOf': 'tenant.'}");
+        ok(
+                "PATCH",
+                "queues/tenants/settings",
+                "{'settings': {'share.auto.offset.reset': 'earliest', 'share.ordering': 'key'}}");
+        write("tenant.a", 5000);
+        settle("tenants", "release", receive("tenants", 1));
+        write("tenant.b", 3);
+        write("tenant.a", 7);
+
+        assertThat(describe("tenants")).contains("\"waiting\":5006,").doesNotContain("waitingIsPartial");
+    }
+
+    @Test
     void countsRequireDescribeAndKeysRequireRead() throws Exception {
         for (String name : List.of("own.a", "own.b", "own.c")) {
             create(name, ", 'share.ordering': 'key'");

@@ -4,6 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.DescribeQueuesRequest;
 import io.braid.broker.operator.DescribeQueuesResponse;
+import io.braid.broker.share.QueueReport;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -23,7 +24,10 @@ record DescribeQueuesHandler(QueueOperations node)
         return node.queues()
                 .describe(request.group(), access.select(request.topic()), true)
                 .thenApplyAsync(
-                        described -> new DescribeQueuesResponse(access.report(described, request.limit())),
+                        described -> {
+                            QueueReport report = access.report(described, request.limit());
+                            return new DescribeQueuesResponse(report, report.countedKeys());
+                        },
                         node.background());
     }
 

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Periodically sums the queues that this broker leads, for its metrics. It visits one group at a time, and reads the log
- * only for the groups that it reports. A shard that is moving or loading counts as empty. Thread-safe.
+ * only for the groups that it reports. A shard that is moving or loading makes the census incomplete. Thread-safe.
  */
 public final class QueueCensus {
     /** The number of groups that are reported by name. */
@@ -48,14 +49,16 @@ public final class QueueCensus {
     private final Executor background;
     private volatile boolean running;
     private volatile long nextNs;
+    private volatile boolean missedShard;
 
     /**
      * The result of a census.
      *
      * @param partitions the number of queues of all groups
      * @param groups the groups with problems, then those with the largest backlog
+     * @param incomplete whether the census omits a group or a shard
      */
-    public record Counts(long partitions, List<NamedTotals> groups) {}
+    public record Counts(long partitions, List<NamedTotals> groups, boolean incomplete) {}
 
     public QueueCensus(int nodeId, MetadataSource metadata, LedQueues led, Executor background) {
         this.runtime = metadata.runtime();
@@ -85,12 +88,13 @@ public final class QueueCensus {
     }
 
     CompletableFuture<Counts> take() {
+        missedShard = false;
         ClusterImage image = metadata.image();
         List<Integer> shards = image.topic(QueueStateTopic.NAME).map(TopicImage::shardIds).orElse(List.of()).stream()
                 .filter(id -> image.shard(id).orElseThrow().leader() == nodeId)
                 .toList();
         if (shards.isEmpty()) {
-            return CompletableFuture.completedFuture(new Counts(0, List.of()));
+            return CompletableFuture.completedFuture(new Counts(0, List.of(), false));
         }
         return Futures.all(shards.stream().map(id -> orEmpty(led.groups(id))).toList())
                 .thenComposeAsync(groups -> count(shards, groups), background);
@@ -122,7 +126,8 @@ public final class QueueCensus {
                     .limit(MAX_GROUPS)
                     .map(NamedTotals::name)
                     .toList();
-            return sum(urgent, shardsByGroup, true).thenApply(groups -> new Counts(partitions, groups));
+            return sum(urgent, shardsByGroup, true)
+                    .thenApply(groups -> new Counts(partitions, groups, missedShard || groups.size() < all.size()));
         });
     }
 
@@ -139,11 +144,18 @@ public final class QueueCensus {
 
     private CompletableFuture<List<QueueStatus>> describe(String group, Set<Integer> shards, boolean details) {
         return Futures.concat(shards.stream()
-                .map(id -> orEmpty(led.describe(id, group, Set.of(), details)))
+                .map(id -> orEmpty(led.summarize(id, group, details)))
                 .toList());
     }
 
     private <T> CompletableFuture<List<T>> orEmpty(CompletableFuture<List<T>> result) {
-        return runtime.completeOnTimeout(result.exceptionally(failure -> List.of()), List.of(), INTERVAL_MS);
+        CompletableFuture<Optional<List<T>>> response = result.handle((list, failure) -> Optional.ofNullable(list));
+        return runtime.completeOnTimeout(response, Optional.empty(), INTERVAL_MS)
+                .thenApply(list -> {
+                    if (list.isEmpty()) {
+                        missedShard = true;
+                    }
+                    return list.orElse(List.of());
+                });
     }
 }

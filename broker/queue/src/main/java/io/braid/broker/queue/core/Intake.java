@@ -199,6 +199,11 @@ final class Intake {
         return ahead == null ? 0 : ahead.heapBytes();
     }
 
+    /** Returns the mode of a scan that finds only the lanes of new records. */
+    Scan.Mode laneMode() {
+        return mode(ordering, DelaySyntax.NONE);
+    }
+
     private Scan.Mode mode(QueueOrdering withOrdering) {
         return mode(withOrdering, delays ? queue.delaySyntax() : DelaySyntax.NONE);
     }

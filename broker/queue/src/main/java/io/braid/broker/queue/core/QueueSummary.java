@@ -4,6 +4,7 @@ import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The part of a queue's status that is known without reading the log. Immutable.
@@ -12,10 +13,11 @@ import java.util.List;
  * @param oldestOffset the lowest offset that may be unfinished and not delayed
  * @param loaded whether the partition has a queue in memory, which reports its own losses
  */
-public record QueueSummary(QueueStatus status, long cursor, long oldestOffset, boolean loaded) {
+public record QueueSummary(
+        QueueStatus status, long cursor, long oldestOffset, boolean loaded, Optional<StuckLanes> stuckLanes) {
     private static final int MAX_STUCK_KEYS = 10;
 
-    static QueueSummary of(QueueId id, long cursor, Unfinished unfinished, String problem) {
+    static QueueSummary of(QueueId id, long cursor, Scan.Mode mode, Unfinished unfinished, String problem) {
         long live = 0;
         long dead = 0;
         long retrying = 0;
@@ -42,17 +44,20 @@ public record QueueSummary(QueueStatus status, long cursor, long oldestOffset, b
         List<Lane> stuck = unfinished.lanes.all().stream()
                 .filter(lane -> lane.head != null && lane.head.deliveries > 0)
                 .toList();
-        List<QueueStatus.StuckKey> worst = stuck.stream()
+        List<Lane> longest = stuck.stream()
                 .sorted(Comparator.<Lane>comparingLong(lane -> -lane.records)
                         .thenComparingLong(lane -> lane.head.first))
                 .limit(MAX_STUCK_KEYS)
+                .toList();
+        List<QueueStatus.StuckKey> worst = longest.stream()
                 .map(lane -> new QueueStatus.StuckKey(
                         "",
                         "",
                         lane.head.first,
                         lane.head.deliveries,
                         lane.records,
-                        lane.head.state == RecordRange.State.WAITING ? lane.head.dueMs : 0))
+                        lane.head.state == RecordRange.State.WAITING ? lane.head.dueMs : 0,
+                        false))
                 .toList();
         return new QueueSummary(
                 new QueueStatus(
@@ -70,6 +75,9 @@ public record QueueSummary(QueueStatus status, long cursor, long oldestOffset, b
                         problem),
                 cursor,
                 oldest,
-                true);
+                true,
+                longest.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new StuckLanes(longest, unfinished.tenants, cursor, mode)));
     }
 }

@@ -275,7 +275,7 @@ final class ShareQueue implements QueueTable.Entry {
                         nowMs() < reportedUntilMs ? reported : "")
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining(" "));
-        return QueueSummary.of(core.moves().clientId(id), intake.cursor(), records, problem);
+        return QueueSummary.of(core.moves().clientId(id), intake.cursor(), intake.laneMode(), records, problem);
     }
 
     /** Ends an operation: starts the work that has become possible, and writes the changes that a response depends on. */

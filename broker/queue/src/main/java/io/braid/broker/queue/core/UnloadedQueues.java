@@ -9,6 +9,7 @@ import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntToLongFunction;
@@ -170,7 +171,7 @@ public final class UnloadedQueues {
     }
 
     private QueueSummary summary(TopicImage topic, int partition, long cursor, String problem) {
-        return new QueueSummary(status(topic, partition, cursor, 0, problem), cursor, cursor, false);
+        return new QueueSummary(status(topic, partition, cursor, 0, problem), cursor, cursor, false, Optional.empty());
     }
 
     private QueueStatus status(TopicImage topic, int partition, long cursor, long backlog, String problem) {

@@ -99,7 +99,8 @@ public final class StatusReader {
                             offset,
                             one.deliveryCount(),
                             one.waiting(),
-                            one.retryAtMs())));
+                            one.retryAtMs(),
+                            one.counted())));
         }
         return named;
     }

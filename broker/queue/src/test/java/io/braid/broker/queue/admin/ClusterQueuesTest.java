@@ -120,6 +120,7 @@ class ClusterQueuesTest {
 
         assertThat(counts.partitions()).isEqualTo(1000);
         assertThat(counts.groups()).hasSize(QueueCensus.MAX_GROUPS);
+        assertThat(counts.incomplete()).isTrue();
         assertThat(counts.groups().get(0).totals().backlog()).isEqualTo(1999);
     }
 

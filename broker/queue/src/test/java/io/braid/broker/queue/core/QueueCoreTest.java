@@ -196,7 +196,7 @@ class QueueCoreTest {
         assertThat(b.drain()).hasSize(25_000);
         assertThat(queue.memory.usedBytes()).isLessThan(100_000);
         assertThat(queue.status().stuck())
-                .containsExactly(new QueueStatus.StuckKey("", "", 0, 1, 74_999, queue.nowMs + 1000));
+                .containsExactly(new QueueStatus.StuckKey("", "", 0, 1, 74_999, queue.nowMs + 1000, false));
     }
 
     @Test
