@@ -29,10 +29,10 @@ final class AclLines {
     }
 
     static void print(Console console, boolean json, AclBinding acl) {
-        console.line(json ? json(acl) : text(acl));
+        console.line(json ? Json.of(fields(acl)) : text(acl));
     }
 
-    private static String text(AclBinding acl) {
+    static String text(AclBinding acl) {
         String host = acl.entry().host();
         return acl.entry().principal() + " " + word(acl.entry().permissionType()) + " "
                 + word(acl.entry().operation()) + " " + word(acl.pattern().resourceType()) + " "
@@ -40,15 +40,14 @@ final class AclLines {
                 + (host.equals("*") ? "" : " from " + host);
     }
 
-    private static String json(AclBinding acl) {
-        Fields line = Fields.of("principal", acl.entry().principal())
+    static Fields fields(AclBinding acl) {
+        return Fields.of("principal", acl.entry().principal())
                 .with("permission", word(acl.entry().permissionType()))
                 .with("operation", word(acl.entry().operation()))
                 .with("resource", word(acl.pattern().resourceType()))
                 .with("name", acl.pattern().name())
                 .with("pattern", word(acl.pattern().patternType()))
                 .with("host", acl.entry().host());
-        return Json.of(line);
     }
 
     private static String word(Enum<?> constant) {

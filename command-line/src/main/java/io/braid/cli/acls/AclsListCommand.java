@@ -33,7 +33,7 @@ final class AclsListCommand extends ClientCommand {
             return;
         }
         Admin admin = connect();
-        AclLines.print(console, options.json(), selection.find(admin));
+        selection.find(admin).stream().sorted(AclLines.ORDER).forEach(this::printAcl);
     }
 
     private void print(PageClient pages) {
@@ -46,12 +46,16 @@ final class AclsListCommand extends ClientCommand {
             filters.add(
                     after -> PageClient.await(listings.page(PageApis.ACLS, after, request, AclsListCommand::sorted)));
         }
-        MergedPages.forEach(filters, AclLines.ORDER, acl -> AclLines.print(console, options.json(), acl));
+        MergedPages.forEach(filters, AclLines.ORDER, this::printAcl);
     }
 
     private static List<AclBinding> sorted(ApiMessage page) {
         return DescribeAclsResponse.aclBindings(((DescribeAclsResponseData) page).resources()).stream()
                 .sorted(AclLines.ORDER)
                 .toList();
+    }
+
+    private void printAcl(AclBinding acl) {
+        printRow(AclLines.fields(acl), AclLines.text(acl));
     }
 }

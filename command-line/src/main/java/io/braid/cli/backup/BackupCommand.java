@@ -113,7 +113,7 @@ public final class BackupCommand {
         }
 
         private void show(List<BackupResponse.Point> points) {
-            points.forEach(point -> print(fields(point)));
+            points.forEach(point -> printRow(fields(point)));
             if (points.isEmpty() && !json()) {
                 text("no restore points");
             }

@@ -14,6 +14,6 @@ final class BrokersListCommand extends OperatorCommand {
         ShardView view = ShardView.take(client, 0);
         view.caveat().ifPresent(this::problem);
         BrokerLines lines = new BrokerLines(client, view);
-        view.image().brokers().forEach(broker -> print(lines.of(broker)));
+        view.image().brokers().forEach(broker -> printRow(lines.of(broker)));
     }
 }

@@ -34,6 +34,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * topic is fetched in full.
  */
 final class AdminTopicCatalog implements TopicCatalog {
+
+    private static final int SUMMARIES_PER_REQUEST = 500;
     private static final int DELETE_BATCH_SIZE = 2000;
 
     private final Admin admin;
@@ -51,6 +53,31 @@ final class AdminTopicCatalog implements TopicCatalog {
                 .sorted(Comparator.comparing(TopicListing::name))
                 .map(topic -> new Listing(topic.name(), topic.topicId(), topic.isInternal(), Optional.empty()))
                 .forEach(each);
+    }
+
+    @Override
+    public void summarize(String prefix, Consumer<Summary> each) {
+        List<Listing> all = new ArrayList<>();
+        list(prefix, all::add);
+        for (int from = 0; from < all.size(); from += SUMMARIES_PER_REQUEST) {
+            List<Listing> some = all.subList(from, Math.min(all.size(), from + SUMMARIES_PER_REQUEST));
+            var described = admin.describeTopics(
+                            some.stream().map(Listing::name).toList())
+                    .topicNameValues();
+            for (Listing topic : some) {
+                try {
+                    List<TopicPartitionInfo> partitions =
+                            KafkaFutures.await(described.get(topic.name())).partitions();
+                    each.accept(new Summary(
+                            topic,
+                            partitions.size(),
+                            partitions.get(0).replicas().size(),
+                            Map.of()));
+                } catch (UnknownTopicOrPartitionException e) {
+                    // The topic was deleted after the listing.
+                }
+            }
+        }
     }
 
     @Override

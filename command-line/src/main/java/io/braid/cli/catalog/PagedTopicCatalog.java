@@ -71,6 +71,26 @@ final class PagedTopicCatalog implements TopicCatalog {
 
     @Override
     public void list(String prefix, Consumer<Listing> each) {
+        forEachTopic(prefix, (topic, truncated) -> each.accept(listing(topic)));
+    }
+
+    @Override
+    public void summarize(String prefix, Consumer<Summary> each) {
+        forEachTopic(
+                prefix,
+                (topic, truncated) -> each.accept(new Summary(
+                        listing(topic),
+                        truncated
+                                ? findPartitionCount(topic.name()).orElse(0)
+                                : topic.partitions().size(),
+                        topic.partitions().isEmpty()
+                                ? 0
+                                : topic.partitions().get(0).replicaNodes().size(),
+                        Map.of())));
+    }
+
+    /** Visits each topic once, and reports whether the page omits some of its partitions. */
+    private void forEachTopic(String prefix, BiConsumer<DescribeTopicPartitionsResponseTopic, Boolean> each) {
         String from = prefix;
         boolean more = true;
         while (more) {
@@ -79,7 +99,10 @@ final class PagedTopicCatalog implements TopicCatalog {
                 if (!topic.name().startsWith(prefix)) {
                     return;
                 }
-                each.accept(listing(topic));
+                each.accept(
+                        topic,
+                        page.nextCursor() != null
+                                && page.nextCursor().topicName().equals(topic.name()));
                 from = topic.name() + SUCCESSOR_SUFFIX;
             }
             more = page.nextCursor() != null && !page.topics().isEmpty();

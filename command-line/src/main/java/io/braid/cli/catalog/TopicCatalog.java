@@ -50,6 +50,9 @@ public interface TopicCatalog extends AutoCloseable {
     /** Lists all topics whose names start with {@code prefix}, including internal topics. */
     void list(String prefix, Consumer<Listing> each);
 
+    /** Like {@link #list}, with the partition count and replication factor of each topic, but without settings. */
+    void summarize(String prefix, Consumer<Summary> each);
+
     /**
      * Describes topics.
      *

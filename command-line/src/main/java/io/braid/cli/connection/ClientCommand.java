@@ -53,4 +53,8 @@ public abstract class ClientCommand extends ConsoleCommand {
     protected final void printChange(DryRun dryRun, String planned, String done, Fields fields, String subject) {
         print(fields.with("outcome", dryRun.outcome(done)), dryRun.verb(planned, done) + " " + subject);
     }
+
+    protected final void printRow(Map<String, ?> fields, String text) {
+        printRow(options.json(), fields, text);
+    }
 }

@@ -1,16 +1,20 @@
 package io.braid.cli.console;
 
+import io.braid.protocol.json.Json;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
 /** Base class of commands: provides the console, and keeps the exit code. Confined to one thread. */
 public abstract class ConsoleCommand implements Callable<Integer> {
     protected Console console;
+    protected Table table;
     private int exitCode = ExitCode.DONE;
 
     /** Prepares the command before its arguments are parsed. */
     public void attach(Console console, CommandLine line) {
         this.console = console;
+        this.table = new Table(console);
     }
 
     /** Runs the command. It succeeds unless it throws or reports a failure. */
@@ -18,8 +22,21 @@ public abstract class ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        run();
+        try {
+            run();
+        } finally {
+            table.end();
+        }
         return exitCode;
+    }
+
+    /** Prints an entry of a list: as JSON, as a table row for a person, or as the text for a script. */
+    protected final void printRow(boolean json, Map<String, ?> fields, String text) {
+        if (!json && Table.isWanted()) {
+            table.add(fields);
+        } else {
+            console.line(json ? Json.of(fields) : text);
+        }
     }
 
     /** Prints a problem on standard error. The command continues, and then exits with a failure. */

@@ -56,10 +56,20 @@ final class GroupsDescribeCommand extends ClientCommand {
         } catch (RuntimeException e) {
             fail(Failure.ofGroup(group, e));
         }
+        table.end();
     }
 
     private static Optional<Long> lagOf(GroupCatalog.Summary group) {
         return GroupCatalog.isShare(group.type()) ? Optional.empty() : Optional.of(group.lag());
+    }
+
+    private static Fields fields(GroupPartition partition) {
+        return Fields.of("topic", partition.name().topic())
+                .with("partition", partition.name().partition())
+                .with("committed", partition.committed().orElse(null))
+                .with("end", partition.end().orElse(null))
+                .with("lag", partition.lag().orElse(null))
+                .with("member", partition.member().map(GroupMember::id).orElse(null));
     }
 
     private static String text(Optional<?> value) {
@@ -95,13 +105,9 @@ final class GroupsDescribeCommand extends ClientCommand {
 
         @Override
         public void onPartition(GroupPartition partition) {
-            console.line("  topic=" + partition.name().topic() + " partition="
-                    + partition.name().partition() + " committed=" + text(partition.committed()) + " end="
-                    + text(partition.end()) + " lag=" + text(partition.lag()) + " member="
-                    + partition
-                            .member()
-                            .map(one -> one.id() + " client=" + one.client() + " host=" + one.host())
-                            .orElse("-"));
+            Fields row = fields(partition);
+            partition.member().ifPresent(one -> row.with("client", one.client()).with("host", one.host()));
+            printRow(row, "  " + Fields.text(row));
             progress.add(1);
         }
 
@@ -145,12 +151,7 @@ final class GroupsDescribeCommand extends ClientCommand {
         @Override
         public void onPartition(GroupPartition partition) {
             beginPartitions();
-            next(Fields.of("topic", partition.name().topic())
-                    .with("partition", partition.name().partition())
-                    .with("committed", partition.committed().orElse(null))
-                    .with("end", partition.end().orElse(null))
-                    .with("lag", partition.lag().orElse(null))
-                    .with("member", partition.member().map(GroupMember::id).orElse(null)));
+            next(fields(partition));
             progress.add(1);
         }
 

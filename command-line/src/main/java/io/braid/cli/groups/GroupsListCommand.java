@@ -94,6 +94,6 @@ final class GroupsListCommand extends ClientCommand {
             fields.put("lag", lag.orElse(null));
             text += " lag=" + lag.map(String::valueOf).orElse("-");
         }
-        print(fields, text);
+        printRow(fields, text);
     }
 }

@@ -11,14 +11,15 @@ import io.braid.cli.offsets.StartOffset;
 import io.braid.cli.topics.PartitionSelection;
 import io.braid.cli.units.TimeArgument;
 import io.braid.protocol.json.Fields;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -57,6 +58,24 @@ public abstract class ResetCommand extends ClientCommand {
                 paramLabel = "N",
                 description = "Shift offsets by N records; negative values rewind.")
         private Optional<Long> shift = Optional.empty();
+
+        @Option(
+                names = {"--from-file", "--to-file"},
+                paramLabel = "FILE",
+                description =
+                        "Reset to the offsets in a file: rows of [GROUP,]TOPIC,PARTITION,OFFSET as Kafka exports them,"
+                                + " or the output of 'groups describe --json'.")
+        private Optional<Path> file = Optional.empty();
+
+        @Option(
+                names = {"--from-group", "--to-group"},
+                paramLabel = "SOURCE",
+                description = "Reset to the committed offsets of another consumer group, which may have members.")
+        private Optional<String> source = Optional.empty();
+
+        boolean isCopy() {
+            return file.isPresent() || source.isPresent();
+        }
     }
 
     @Parameters(paramLabel = "GROUP", description = "The group id.")
@@ -69,7 +88,7 @@ public abstract class ResetCommand extends ClientCommand {
             names = "--topic",
             paramLabel = "TOPIC[:N,N...]",
             description = "A topic to reset, optionally with a list of partitions. Default: all partitions for which"
-                    + " the group has an offset.")
+                    + " the group, the file or the source group has an offset.")
     private List<String> topics = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Print the new offsets without committing them.")
@@ -78,18 +97,28 @@ public abstract class ResetCommand extends ClientCommand {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
+    private Optional<OffsetFile> file = Optional.empty();
+
+    /** Some partitions to reset, with the group's offsets in them, and the offsets from a file or source group. */
+    private record Chunk(
+            List<TopicPartition> partitions, Map<TopicPartition, Long> committed, Map<TopicPartition, Long> copied) {}
+
     @Override
     protected void run() {
         PartitionSelection selection = new PartitionSelection(topics);
+        file = target.file.map(path -> OffsetFile.read(path, group));
         try (GroupsClient client = new GroupsClient(options, this::fail);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
             checkGroup();
+            if (target.isCopy()) {
+                checkCopy(client, selection);
+            }
             if (!dryRun) {
                 confirmation.requireIfDestructive(console, () -> estimate(client, selection));
             }
-            forEachChunk(client, selection, (partitions, committed) -> {
-                reset(client, partitions, committed);
-                progress.add(partitions.size());
+            forEachChunk(client, selection, chunk -> {
+                reset(client, chunk);
+                progress.add(chunk.partitions().size());
             });
         } catch (GroupIdNotFoundException e) {
             throw CliException.failed("group " + group + " does not exist; pass --topic to create it with offsets", e);
@@ -123,15 +152,70 @@ public abstract class ResetCommand extends ClientCommand {
         }
     }
 
-    /** Passes the selected partitions to {@code each}, with the group's offsets in them. */
-    private void forEachChunk(
-            GroupsClient client,
-            PartitionSelection selection,
-            BiConsumer<List<TopicPartition>, Map<TopicPartition, Long>> each) {
-        if (topics.isEmpty()) {
-            allOffsets(client, group, committed -> each.accept(List.copyOf(committed.keySet()), committed));
+    /** Rejects a copy that would apply only in part, before it commits any offset. */
+    private void checkCopy(GroupsClient client, PartitionSelection selection) {
+        Set<String> missing = new TreeSet<>(selection.topics());
+        boolean[] found = {false};
+        forEachCopied(selection, copied -> {
+            found[0] = true;
+            copied.keySet().forEach(partition -> missing.remove(partition.topic()));
+            client.offsets(copied.keySet(), OffsetLookup.LATEST); // reports each unavailable partition
+        });
+        if (!found[0] || !missing.isEmpty()) {
+            throw CliException.failed(
+                    target.file.map(Path::toString).orElseGet(() -> "group " + target.source.orElseThrow())
+                            + " has no offsets" + (missing.isEmpty() ? "" : " for " + String.join(", ", missing))
+                            + "; nothing was changed");
         }
-        selection.chunks(options).forEach(some -> each.accept(some, offsets(client, group, some)));
+        if (hasFailed()) {
+            throw CliException.failed("nothing was changed; select the available partitions with --topic");
+        }
+    }
+
+    private void forEachCopied(PartitionSelection selection, Consumer<Map<TopicPartition, Long>> each) {
+        Consumer<Map<TopicPartition, Long>> select = offsets -> {
+            Map<TopicPartition, Long> selected = new LinkedHashMap<>(offsets);
+            selected.keySet().removeIf(partition -> !topics.isEmpty() && !selection.contains(partition));
+            if (!selected.isEmpty()) {
+                each.accept(selected);
+            }
+        };
+        file.ifPresent(offsets -> offsets.forEachChunk(select));
+        target.source.ifPresent(source -> {
+            try (GroupCatalog groups = GroupCatalog.open(options, this::fail)) {
+                checkSource(groups, source);
+                groups.committed(source, select);
+            }
+        });
+    }
+
+    private static void checkSource(GroupCatalog groups, String source) {
+        try {
+            if (GroupCatalog.isShare(groups.membership(source).type())) {
+                throw CliException.failed(
+                        "group " + source + " is a share group, which has no committed offsets to copy");
+            }
+        } catch (GroupIdNotFoundException | GroupAuthorizationException e) {
+            throw CliException.failed(Failure.ofGroup(source, e), e);
+        }
+    }
+
+    private void forEachChunk(GroupsClient client, PartitionSelection selection, Consumer<Chunk> each) {
+        if (target.isCopy()) {
+            forEachCopied(selection, copied -> {
+                List<TopicPartition> some = List.copyOf(copied.keySet());
+                each.accept(new Chunk(some, offsets(client, group, some), copied));
+            });
+        } else if (topics.isEmpty()) {
+            allOffsets(
+                    client,
+                    group,
+                    committed -> each.accept(new Chunk(List.copyOf(committed.keySet()), committed, Map.of())));
+        } else {
+            selection
+                    .chunks(options)
+                    .forEach(some -> each.accept(new Chunk(some, offsets(client, group, some), Map.of())));
+        }
     }
 
     /** Counts only the partitions in which the group already has an offset. */
@@ -139,8 +223,9 @@ public abstract class ResetCommand extends ClientCommand {
         long[] replayed = {0};
         long[] skipped = {0};
         Set<String> caveats = new TreeSet<>();
-        forEachChunk(client, selection, (partitions, committed) -> {
-            Map<TopicPartition, Long> plan = plan(client, List.copyOf(committed.keySet()), committed);
+        forEachChunk(client, selection, chunk -> {
+            Map<TopicPartition, Long> committed = chunk.committed();
+            Map<TopicPartition, Long> plan = plan(client, List.copyOf(committed.keySet()), chunk);
             Map<TopicPartition, Long> starts = client.offsets(plan.keySet(), OffsetLookup.EARLIEST);
             plan.forEach((partition, offset) -> {
                 long shift = offset - Math.max(committed.get(partition), starts.getOrDefault(partition, 0L));
@@ -158,18 +243,18 @@ public abstract class ResetCommand extends ClientCommand {
         return caveats.isEmpty() ? estimate : estimate.withCaveat(String.join("; ", caveats));
     }
 
-    private Map<TopicPartition, Long> plan(
-            GroupsClient client, List<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
+    private Map<TopicPartition, Long> plan(GroupsClient client, List<TopicPartition> partitions, Chunk chunk) {
+        Map<TopicPartition, Long> committed = chunk.committed();
         Map<TopicPartition, Long> begin = client.offsets(partitions, OffsetLookup.EARLIEST);
         Map<TopicPartition, Long> end = client.offsets(partitions, OffsetLookup.LATEST);
         Map<TopicPartition, Long> timed =
                 target.time.map(ms -> client.offsets(partitions, ms)).orElse(Map.of());
-        Map<TopicPartition, Long> inViews = shiftInViews(client, committed, end);
+        Map<TopicPartition, Long> resolved = target.isCopy() ? chunk.copied() : shiftInViews(client, committed, end);
         Map<TopicPartition, Long> plan = new HashMap<>();
         for (TopicPartition tp : partitions) {
             if (begin.containsKey(tp) && end.containsKey(tp)) {
-                long wanted = inViews.containsKey(tp)
-                        ? inViews.get(tp)
+                long wanted = resolved.containsKey(tp)
+                        ? resolved.get(tp)
                         : wanted(begin.get(tp), end.get(tp), committed.get(tp), timed.get(tp));
                 plan.put(tp, Math.max(begin.get(tp), Math.min(end.get(tp), wanted)));
             }
@@ -177,14 +262,18 @@ public abstract class ResetCommand extends ClientCommand {
         return plan;
     }
 
-    private void reset(GroupsClient client, List<TopicPartition> partitions, Map<TopicPartition, Long> committed) {
-        Map<TopicPartition, Long> plan = plan(client, partitions, committed);
+    private void reset(GroupsClient client, Chunk chunk) {
+        Map<TopicPartition, Long> plan = plan(client, chunk.partitions(), chunk);
         if (!dryRun && !plan.isEmpty()) {
             store(client, group, plan);
         }
-        for (TopicPartition tp : partitions) {
+        for (TopicPartition tp : chunk.partitions()) {
             if (plan.containsKey(tp)) {
-                print(tp, committed.get(tp), plan.get(tp));
+                print(tp, chunk.committed().get(tp), plan.get(tp));
+                if (target.isCopy() && !plan.get(tp).equals(chunk.copied().get(tp))) {
+                    console.error(tp + ": offset " + chunk.copied().get(tp)
+                            + " is out of range; the nearest valid offset is " + plan.get(tp));
+                }
             }
         }
     }

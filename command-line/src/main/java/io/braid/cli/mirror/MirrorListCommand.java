@@ -18,7 +18,7 @@ final class MirrorListCommand extends ConsoleCommand {
         target.call(console, client -> {
             for (MirrorStatus link : client.mirrors()) {
                 Map<String, Object> fields = StatusLines.summary(link);
-                target.print(console, fields, Fields.text(fields));
+                printRow(target.json(), fields, Fields.text(fields));
             }
         });
     }

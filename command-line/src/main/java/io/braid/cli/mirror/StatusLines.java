@@ -32,7 +32,8 @@ final class StatusLines {
                 .with("partitions", link.topics().partitions())
                 .with("stopped-partitions", totals.stoppedPartitions())
                 .with("lag-records", totals.complete() || totals.lagRecords() > 0 ? totals.lagRecords() : null)
-                .with("lag-seconds", totals.complete() || totals.lagMs() > 0 ? seconds(totals.lagMs()) : null);
+                .with("lag-seconds", totals.complete() || totals.lagMs() > 0 ? seconds(totals.lagMs()) : null)
+                .withIf(!totals.complete() && (totals.lagRecords() > 0 || totals.lagMs() > 0), "lag-is-partial", true);
     }
 
     private static Map<String, Object> details(MirrorStatus link) {

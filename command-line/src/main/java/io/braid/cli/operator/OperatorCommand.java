@@ -73,6 +73,7 @@ public abstract class OperatorCommand extends ConsoleCommand {
     }
 
     public void flush() {
+        table.end();
         console.flush();
     }
 
@@ -88,6 +89,10 @@ public abstract class OperatorCommand extends ConsoleCommand {
     /** Prints a result: the fields with {@code --json}, and otherwise the text. */
     protected void print(Map<String, ?> fields, String text) {
         console.line(json ? Json.of(fields) : text);
+    }
+
+    public final void printRow(Map<String, ?> fields) {
+        printRow(json, fields, Fields.text(fields));
     }
 
     /** Fails the command for each rejected item. */

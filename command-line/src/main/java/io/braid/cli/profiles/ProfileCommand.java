@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 abstract class ProfileCommand extends ConsoleCommand {
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
-    private boolean json;
+    boolean json;
 
     abstract void run(Profiles profiles) throws IOException;
 

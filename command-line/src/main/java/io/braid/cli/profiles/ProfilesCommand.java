@@ -71,7 +71,7 @@ public final class ProfilesCommand {
                 String brokers = Profiles.read(profiles.file(name)).get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
                 Map<String, Object> fields =
                         Fields.of("profile", name).with("bootstrap", brokers).with("current", name.equals(current));
-                print(fields, Fields.text(fields));
+                printRow(json, fields, Fields.text(fields));
             }
         }
     }

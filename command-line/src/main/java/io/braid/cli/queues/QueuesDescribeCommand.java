@@ -50,6 +50,12 @@ final class QueuesDescribeCommand extends ReportCommand {
         } else {
             text(line(fields.group(new NamedTotals(group, report.totals()))));
             report.topics().forEach(one -> text("  " + line(fields.topic(one))));
+            if (report.topics().stream()
+                            .mapToLong(one -> one.totals().partitions())
+                            .sum()
+                    < report.totals().partitions()) {
+                problem("the totals include topics that are not listed; raise --limit, or pass --topic");
+            }
             section("partitions", report.totals().partitions(), report.partitions(), fields::partition);
             section("stuck keys", report.totals().stuckKeys(), report.stuck(), fields::stuck);
         }
@@ -59,7 +65,8 @@ final class QueuesDescribeCommand extends ReportCommand {
     private <T> void section(String title, long total, List<T> rows, Function<T, Map<String, Object>> fields) {
         if (total > 0) {
             text(title + (rows.size() < total ? " (" + rows.size() + " of " + total + "):" : ":"));
-            rows.forEach(row -> text("  " + line(fields.apply(row))));
+            rows.stream().map(fields).forEach(row -> printRow(false, row, "  " + line(row)));
+            table.end();
         }
     }
 }

@@ -4,7 +4,6 @@ import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListQueuesResponse;
 import io.braid.broker.share.QueueFields;
 import io.braid.cli.operator.OperatorClient;
-import io.braid.protocol.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,7 +21,7 @@ final class QueuesListCommand extends ReportCommand {
             ListQueuesResponse page = client.send(
                     new ListQueuesRequest(prefix, after, ListQueuesRequest.MAX_LIMIT), ListQueuesResponse.class);
             QueueFields fields = new QueueFields(System.currentTimeMillis());
-            page.groups().stream().map(fields::group).forEach(group -> text(json() ? Json.of(group) : line(group)));
+            page.groups().stream().map(fields::group).forEach(group -> printRow(json(), group, line(group)));
             flush();
             incomplete = incomplete.isEmpty() ? page.incomplete() : incomplete;
             after = page.next();

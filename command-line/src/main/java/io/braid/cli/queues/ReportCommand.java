@@ -23,7 +23,7 @@ abstract class ReportCommand extends OperatorCommand {
             throws IOException, InterruptedException {
         QueueReport report = client.send(
                         new DescribeQueuesRequest(group, selection(topic), limit), DescribeQueuesResponse.class)
-                .report();
+                .countedReport();
         if (report.isEmpty()) {
             throw CliException.failed(QueueReport.notFound(group, selection(topic)));
         }
@@ -39,8 +39,9 @@ abstract class ReportCommand extends OperatorCommand {
     }
 
     static String line(Map<String, Object> fields) {
-        USUALLY_ZERO.forEach(name -> fields.remove(name, 0L));
-        return Fields.text(fields);
+        Fields shown = new Fields().withAll(fields);
+        USUALLY_ZERO.forEach(name -> shown.remove(name, 0L));
+        return Fields.text(shown);
     }
 
     /** Fails the command if the figures omit shards. */

@@ -47,6 +47,6 @@ final class QuotasListCommand extends ClientCommand {
     }
 
     private void print(String holder, Map<String, Double> quotas) {
-        print(QuotaEntityOptions.fields(holder, quotas), QuotaEntityOptions.line(holder, quotas));
+        printRow(QuotaEntityOptions.fields(holder, quotas), QuotaEntityOptions.line(holder, quotas));
     }
 }

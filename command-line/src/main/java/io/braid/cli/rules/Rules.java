@@ -44,11 +44,13 @@ final class Rules {
 
     /** Prints a rule: {@code prefix=devices. retention.ms=86400000}. */
     void print(Console console, String prefix, Map<String, String> settings) {
+        format(prefix, settings, (fields, text) -> options.print(console, fields, text));
+    }
+
+    static void format(String prefix, Map<String, String> settings, BiConsumer<Fields, String> printer) {
         Map<String, String> sorted = new TreeMap<>(settings);
-        options.print(
-                console,
-                Fields.of("prefix", prefix).with("configs", sorted),
-                "prefix=" + prefix + " " + Fields.text(sorted));
+        printer.accept(
+                Fields.of("prefix", prefix).with("configs", sorted), "prefix=" + prefix + " " + Fields.text(sorted));
     }
 
     Estimate effect(String prefix, ConfigChanges changes) {

@@ -19,6 +19,6 @@ final class RulesListCommand extends ClientCommand {
         Rules rules = new Rules(options, connect());
         rules.forEach(
                 each -> each.startsWith(prefix) && (topic.isEmpty() || topic.startsWith(each)),
-                (rule, settings) -> rules.print(console, rule, settings));
+                (rule, settings) -> Rules.format(rule, settings, this::printRow));
     }
 }

@@ -45,6 +45,6 @@ final class SchemasListCommand extends RegistryCommand {
 
     private void printVersion(JsonNode version) {
         Fields summary = SchemaLines.summary(version);
-        print(summary, Fields.text(summary));
+        printRow(summary, Fields.text(summary));
     }
 }

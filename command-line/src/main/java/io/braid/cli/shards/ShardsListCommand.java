@@ -34,6 +34,6 @@ final class ShardsListCommand extends OperatorCommand {
                 .filter(shard -> broker.isEmpty() || shard.replicas().contains(broker.get()))
                 .filter(shard -> !moving || shard.moving())
                 .map((ShardImage shard) -> view.line(shard))
-                .forEach(this::print);
+                .forEach(this::printRow);
     }
 }

@@ -3,6 +3,7 @@ package io.braid.cli.topics;
 import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.Progress;
+import io.braid.cli.console.Table;
 import io.braid.protocol.json.Fields;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,6 +21,10 @@ final class TopicsListCommand extends ClientCommand {
     protected void run() {
         try (TopicCatalog topics = TopicCatalog.open(options);
                 Progress progress = Progress.ofOutput(console, "topics")) {
+            if (!options.json() && Table.isWanted()) {
+                topics.summarize(prefix, this::addRow);
+                return;
+            }
             topics.list(prefix, topic -> {
                 if (internal || !topic.internal()) {
                     print(topic);
@@ -36,5 +41,14 @@ final class TopicsListCommand extends ClientCommand {
                         .with("internal", topic.internal())
                         .with("viewOf", topic.viewOf()),
                 topic.name() + topic.viewOf().map(of -> " view-of=" + of).orElse(""));
+    }
+
+    private void addRow(TopicCatalog.Summary summary) {
+        if (internal || !summary.topic().internal()) {
+            table.add(Fields.of("topic", summary.topic().name())
+                    .with("partitions", summary.partitions())
+                    .with("replicas", summary.replicationFactor())
+                    .with("viewOf", summary.topic().viewOf()));
+        }
     }
 }

@@ -44,8 +44,9 @@ final class TopicsMovesCommand extends OperatorCommand {
                 line.put("copied-percent", (int) (100.0 * (move.offsets() - move.offsetsLeft()) / move.offsets()));
                 line.put("offsets-left", move.offsetsLeft());
             }
-            command.print(line);
+            command.printRow(line);
         }
+        command.flush();
         if (response.total() > response.moves().size()) {
             command.print(
                     Map.of("more-moves", response.total() - response.moves().size()));

@@ -100,7 +100,7 @@ final class TopicsUsageCommand extends ClientCommand {
             line.put("records-per-second", Math.round(Math.max(0, sum.written() - before.written()) / seconds));
             line.put("bytes-per-second", Math.round(bytesWritten(before, sum) / seconds));
         }
-        print(line, Fields.text(line));
+        printRow(line, Fields.text(line));
     }
 
     /**

@@ -80,7 +80,7 @@ final class TransactionsListCommand extends ClientCommand {
     }
 
     private void print(TransactionListing one) {
-        print(
+        printRow(
                 Fields.of("transactionalId", one.transactionalId())
                         .with("state", one.state().toString())
                         .with("producer", one.producerId()),

@@ -29,6 +29,6 @@ final class UsersListCommand extends ClientCommand {
     }
 
     private void print(String user, List<String> mechanisms) {
-        print(Fields.of("user", user).with("mechanisms", mechanisms), user + " " + String.join(",", mechanisms));
+        printRow(Fields.of("user", user).with("mechanisms", mechanisms), user + " " + String.join(",", mechanisms));
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs destructive commands against a live node, as a user at a terminal and as a script. */
+/** Runs destructive commands and lists against a live node, as a user at a terminal and as a script. */
 @Timeout(180)
 class ConfirmationTest {
     private static TestNode node;
@@ -36,6 +36,7 @@ class ConfirmationTest {
         load("shop.eu.kept", 1);
         load("wide", 2000);
         script("groups reset billing --topic shop.eu.orders --to 4");
+        script("groups reset ahead --topic shop.eu.orders --to 9");
         script("groups reset viewer --topic view --to latest");
         script("queues reset workers --topic shop.eu.orders --to 4");
     }
@@ -87,6 +88,7 @@ class ConfirmationTest {
                 "topics trim shop.eu.orders --before 3 | deletes about 6 records now.",
                 "groups reset billing --to earliest | replays about 8 records.",
                 "groups reset billing --to-time now | skips about 12 records.",
+                "groups reset billing --from-group ahead | skips about 10 records.",
                 "groups reset viewer --to earliest | because the offsets of a view have gaps",
                 "groups delete billing | deletes the offsets of billing,",
                 "groups delete-offsets billing --topic shop.eu.orders | deletes the offsets of billing in shop.eu.orders,",
@@ -135,6 +137,29 @@ class ConfirmationTest {
         String reset = "groups reset timed --topic shop.eu.kept --to-time ";
 
         assertThat(script(reset + System.currentTimeMillis() / 1000)).contains("to=10");
-        assertThat(run("", "", reset + "3600").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("", "", reset + "20270131").code()).isEqualTo(ExitCode.USAGE);
+        assertThat(run("012", "no\n", reset + "3600").err()).contains("replays about 10 records");
+        assertThat(script(reset + "86400000")).contains("from=10 to=0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topics list, wide +2000 +1 +-",
+        "topics list --property retries=3, wide +2000 +1",
+        "groups list, GROUP +TYPE +STATE .*LAG",
+        "groups describe billing, shop.eu.orders +1 +4 +10 +6 +-",
+        "queues list, GROUP +PARTITIONS +BACKLOG.*",
+        "queues describe workers, TOPIC +PARTITION +START.*",
+        "brokers list, BROKER +STATE.*",
+        "shards list, SHARD +POOL.*",
+        "rules list, shop.eu. +retention.ms=604800000",
+        "topics usage, PREFIX +TOPICS.*"
+    })
+    void onlyATypedCommandPrintsATable(String command, String row) {
+        assertThat(run("012", "", command).out().lines()).anyMatch(line -> line.matches(row));
+        assertThat(run("012", "", command + " --json").out()).startsWith("{");
+        assertThat(run("02", "", command).out().lines()).isNotEmpty().noneMatch(line -> line.matches(row));
+        System.setProperty(Confirmation.SCRIPT, "true");
+        assertThat(run("012", "", command).out().lines()).isNotEmpty().noneMatch(line -> line.matches(row));
     }
 }
