@@ -86,7 +86,9 @@ final class ArchivedShard implements AutoCloseable {
     /** The former replicas, which run but receive no entries. */
     final List<Replica> removed = new ArrayList<>();
 
+    /** Null to skip the retention checks. */
     RetentionPolicy policy = POLICY;
+
     Replica leader;
     int epoch;
     long nowMs = 1_000_000;
@@ -165,7 +167,9 @@ final class ArchivedShard implements AutoCloseable {
     /** Lets time pass, and runs all work that is due. */
     void settle(long ms) throws IOException {
         nowMs += ms;
-        replicas.forEach(replica -> replica.log().archive().policy(policy));
+        if (policy != null) {
+            replicas.forEach(replica -> replica.log().archive().policy(policy));
+        }
         for (int idle = 0, round = 0; idle < 2; round++) {
             assertThat(round).as("rounds of background work").isLessThan(2000);
             idle = commitLsn == leader.log().nextLsn() ? idle + 1 : 0;

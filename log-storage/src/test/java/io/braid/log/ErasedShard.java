@@ -163,7 +163,9 @@ final class ErasedShard implements ErasurePolicy {
     public ErasedRecords records(long afterId, long throughId) {
         List<Request> keys =
                 in(afterId, throughId).filter(one -> one.key() != null).toList();
-        return partition -> {
+        return (topicId, storedAs) -> {
+            PartitionKey partition =
+                    new PartitionKey(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), storedAs);
             Map<String, Long> ends = keys.stream()
                     .filter(one -> one.partition().equals(partition))
                     .collect(Collectors.toMap(Request::key, Request::endOffset, Math::max));

@@ -153,9 +153,13 @@ class ErasureTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sealed", "replayed", "old index", "archived"})
+    @ValueSource(strings = {"sealed", "replayed", "old index", "archived", "archived before a retention check"})
     void topicThatWasDeletedBeforeItsSegmentWasIndexedIsFound(String way) throws IOException {
-        start(1, way.equals("archived"));
+        start(1, way.startsWith("archived"));
+        if (way.endsWith("check")) {
+            shard.policy = null;
+            shard.leader.kill();
+        }
         if (way.equals("old index")) {
             shard.leader.files.config =
                     shard.leader.files.config.withState(shard.leader.files.config.state(), LogFormats.compatible());

@@ -63,7 +63,7 @@ class ArchitectureTest {
             List.of("compact"),
             List.of("merge"),
             List.of("recovery", "copy", "archive"),
-            List.of("keys"),
+            List.of("keys", "erase"),
             List.of("inspect", ""),
             List.of("salvage"));
 

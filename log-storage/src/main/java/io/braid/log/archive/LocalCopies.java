@@ -7,6 +7,7 @@ import io.braid.log.merge.CompactionView;
 import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteObject;
+import io.braid.log.retention.Retention;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
@@ -16,6 +17,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -26,6 +28,9 @@ import java.util.Set;
 final class LocalCopies extends ArchiveJob {
     /** The pause after reading directories, as a multiple of the time that it took. */
     private static final int PAUSE_RATIO = 20;
+
+    /** Lets an erasure replace segments before the first retention check. All their blocks stay on the disk. */
+    private static final RetentionPolicy NO_POLICY = topic -> Retention.UNKNOWN;
 
     private final ReplicaArchive replica;
     private final Map<ObjectName, WantedBlocks> wanted = new HashMap<>();
@@ -49,9 +54,9 @@ final class LocalCopies extends ArchiveJob {
         due = true;
     }
 
-    /** Requests a check with the last policy, if there is one. */
+    /** Requests a check with the last policy. */
     void request() {
-        due = newest != null;
+        due = true;
     }
 
     @Override
@@ -74,7 +79,9 @@ final class LocalCopies extends ArchiveJob {
                 if (next != archive) {
                     return replica.save(next, List.of());
                 }
-                keepAll(archive, partitions, timeMs);
+                if (policy != NO_POLICY) {
+                    keepAll(archive, partitions, timeMs);
+                }
                 return () -> due = hasTransferredEnough();
             } finally {
                 notBeforeMs = Math.max(notBeforeMs, nowMs + PAUSE_RATIO * scanMs);
@@ -122,9 +129,12 @@ final class LocalCopies extends ArchiveJob {
 
     /** Switches to the newest policy, forgets outdated results, and returns the time against which ages are measured. */
     private long refresh(long nowMs, long nextLsn) {
-        RetentionPolicy current = newest;
-        if (policy != null
-                && !current.changedSince(policy.version()).map(Set::isEmpty).orElse(false)) {
+        RetentionPolicy current = Objects.requireNonNullElse(newest, NO_POLICY);
+        if (policy == NO_POLICY
+                || (policy != null
+                        && !current.changedSince(policy.version())
+                                .map(Set::isEmpty)
+                                .orElse(false))) {
             wanted.clear();
         }
         policy = current;

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
@@ -21,23 +22,27 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
     /** Leaves an unreadable batch unchanged, so that the rewrite continues. The search of its output reports the batch. */
     @Override
     public ByteBuffer apply(PartitionKey partition, ByteBuffer batch) {
+        return apply(new Uuid(partition.idMsb(), partition.idLsb()), partition.partition(), batch);
+    }
+
+    private ByteBuffer apply(Uuid topicId, int storedAs, ByteBuffer batch) {
         try {
-            return erase(partition, batch).orElse(batch);
+            return erase(topicId, storedAs, batch).orElse(batch);
         } catch (IOException e) {
             return batch;
         }
     }
 
     /** Filters consecutive batches. A corrupt batch stays unchanged, because a new checksum would hide the corruption. */
-    public byte[] applyToAll(PartitionKey partition, byte[] batches) {
-        if (erased.endOffset(partition) == 0) {
+    public byte[] applyToAll(Uuid topicId, int storedAs, byte[] batches) {
+        if (erased.endOffset(topicId, storedAs) == 0) {
             return batches;
         }
         ByteBuffer in = ByteBuffer.wrap(batches);
         List<ByteBuffer> parts = new ArrayList<>();
         for (int at = 0; at < batches.length; at += BatchHeader.sizeInBytes(in, at)) {
             ByteBuffer batch = in.slice(at, BatchHeader.sizeInBytes(in, at));
-            parts.add(BatchHeader.verifyCrc(batch, 0, batch.limit()) ? apply(partition, batch) : batch);
+            parts.add(BatchHeader.verifyCrc(batch, 0, batch.limit()) ? apply(topicId, storedAs, batch) : batch);
         }
         ByteBuffer out = ByteBuffer.allocate(
                 parts.stream().mapToInt(ByteBuffer::remaining).sum());
@@ -51,9 +56,9 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
      * @param batch a verified batch between position and limit; not modified
      * @throws IOException if the records are malformed, or exceed a memory limit
      */
-    public Optional<ByteBuffer> erase(PartitionKey partition, ByteBuffer batch) throws IOException {
+    public Optional<ByteBuffer> erase(Uuid topicId, int storedAs, ByteBuffer batch) throws IOException {
         int at = batch.position();
-        ErasedRecords.InPartition records = erased.in(partition).orElse(null);
+        ErasedRecords.InPartition records = erased.in(topicId, storedAs).orElse(null);
         if (records == null
                 || BatchHeader.isControl(batch, at)
                 || BatchHeader.baseOffset(batch, at) >= records.endOffset()) {

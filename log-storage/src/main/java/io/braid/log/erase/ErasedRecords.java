@@ -1,14 +1,14 @@
 package io.braid.log.erase;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 
 /** The individual records that some erasures remove. Thread-safe. */
 public interface ErasedRecords {
     /** Returns empty if the partition has no erased records. May block. */
-    Optional<InPartition> in(PartitionKey partition);
+    Optional<InPartition> in(Uuid topicId, int storedAs);
 
     /** Decides whether a record is erased. */
     interface RecordTest {
@@ -20,7 +20,7 @@ public interface ErasedRecords {
     record InPartition(long endOffset, RecordTest test) {}
 
     /** Returns the offset from which a partition has no erased records, or 0 if it has none. */
-    default long endOffset(PartitionKey partition) {
-        return in(partition).map(InPartition::endOffset).orElse(0L);
+    default long endOffset(Uuid topicId, int storedAs) {
+        return in(topicId, storedAs).map(InPartition::endOffset).orElse(0L);
     }
 }

@@ -59,9 +59,10 @@ final class SegmentSearch implements AutoCloseable {
             budget.spend(ENTRY_BYTES);
             PartitionKey partition = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
             found |= topics.isErased(partition);
-            long endOffset = found ? 0 : eraser.erased().endOffset(partition);
+            Uuid topicId = new Uuid(entry.topicIdMsb(), entry.topicIdLsb());
+            long endOffset = found ? 0 : eraser.erased().endOffset(topicId, entry.partition());
             if (entry.firstOffset() < endOffset) {
-                search(new SegmentSlice(segment, entry, 0), partition, endOffset);
+                search(new SegmentSlice(segment, entry, 0), topicId, endOffset);
             }
             return true;
         });
@@ -98,17 +99,18 @@ final class SegmentSearch implements AutoCloseable {
         }
     }
 
-    private void search(SegmentSlice slice, PartitionKey partition, long endOffset) throws IOException {
+    private void search(SegmentSlice slice, Uuid topicId, long endOffset) throws IOException {
         readers.forEachBatch(slice, (row, lsn, baseOffset, offsets, position, size) -> {
             if (!found && baseOffset < endOffset) {
                 budget.spend(size);
                 ByteBuffer batch = readers.read(slice.segment(), row, baseOffset, position, size);
                 try {
-                    found = eraser.erase(partition, batch).isPresent();
+                    found = eraser.erase(topicId, slice.entry().partition(), batch)
+                            .isPresent();
                 } catch (IOException e) {
                     unreadable = new IOException(
                             "the batch at offset " + baseOffset + " of topic id "
-                                    + new Uuid(partition.idMsb(), partition.idLsb()) + " is unreadable: "
+                                    + topicId + " is unreadable: "
                                     + e.getMessage(),
                             e);
                 }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -23,7 +24,7 @@ class BatchEraserTest {
     private static final PartitionKey PARTITION = new PartitionKey(1, 2, 3);
 
     private static BatchEraser erasing(Long... offsets) {
-        return new BatchEraser(partition -> Optional.of(
+        return new BatchEraser((topicId, storedAs) -> Optional.of(
                 new ErasedRecords.InPartition(100, record -> Set.of(offsets).contains(record.offset()))));
     }
 
@@ -44,7 +45,7 @@ class BatchEraserTest {
                         RecordBatch::lastOffset,
                         RecordBatch::maxTimestamp)
                 .containsExactly(true, codec, 10L, 12L, 3L);
-        assertThat(erasing(10L, 12L).erase(PARTITION, left)).isEmpty();
+        assertThat(erasing(10L, 12L).erase(Uuid.ONE_UUID, 0, left)).isEmpty();
     }
 
     @Test
@@ -63,11 +64,11 @@ class BatchEraserTest {
 
     @Test
     void markersAndUnreadableBatchesStayUnchanged() throws IOException {
-        assertThat(erasing(0L).erase(PARTITION, EndOfTransaction.of(5, (short) 0, true, 0, 10)))
+        assertThat(erasing(0L).erase(Uuid.ONE_UUID, 0, EndOfTransaction.of(5, (short) 0, true, 0, 10)))
                 .isEmpty();
 
         ByteBuffer unreadable = Keyed.unreadable(0);
         assertThat(erasing(0L).apply(PARTITION, unreadable)).isSameAs(unreadable);
-        assertThatIOException().isThrownBy(() -> erasing(0L).erase(PARTITION, unreadable));
+        assertThatIOException().isThrownBy(() -> erasing(0L).erase(Uuid.ONE_UUID, 0, unreadable));
     }
 }

@@ -6,7 +6,6 @@ import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
 import io.braid.image.TopicImage;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.keys.KeyLookup;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
@@ -91,9 +90,10 @@ final class PartitionRead extends ResolvedPartition {
         }
         work.requireReader();
         work.spend(batch.limit());
-        PartitionKey stored =
-                new PartitionKey(topicId().getMostSignificantBits(), topicId().getLeastSignificantBits(), storedAs());
-        return erasures.eraser().erase(stored, batch.slice(0, batch.limit())).orElse(batch);
+
+        return erasures.eraser()
+                .erase(topicId(), storedAs(), batch.slice(0, batch.limit()))
+                .orElse(batch);
     }
 
     Outcome outcomeOf(ByteBuffer batch) {

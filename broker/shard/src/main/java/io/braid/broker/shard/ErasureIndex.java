@@ -162,9 +162,9 @@ public final class ErasureIndex {
 
     /** Returns the records that the erasures with versions in {@code (afterVersion, throughVersion]} remove. */
     public ErasedRecords records(long afterVersion, long throughVersion) {
-        return stored -> {
+        return (topicId, storedAs) -> {
             Tables current = tables();
-            Uuid topicId = new Uuid(stored.idMsb(), stored.idLsb());
+
             Target target = current.byTopic.get(topicId);
             if (target == null
                     || target.versions
@@ -172,7 +172,7 @@ public final class ErasureIndex {
                             .isEmpty()) {
                 return Optional.empty();
             }
-            return partitionOf(topicId, stored.partition())
+            return partitionOf(topicId, storedAs)
                     .map(partition -> new ErasedRecords.InPartition(
                             partition == FORGOTTEN ? Long.MAX_VALUE : target.endOffsets.getOrDefault(partition, 0L),
                             record -> {

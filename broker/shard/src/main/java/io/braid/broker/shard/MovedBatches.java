@@ -3,7 +3,6 @@ package io.braid.broker.shard;
 import io.braid.image.CopyKey;
 import io.braid.log.SharedLog;
 import io.braid.log.entry.EntryRun;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the batches of a partition that moves to another shard or is restored. Stateless. */
@@ -28,11 +28,12 @@ public final class MovedBatches {
     static CompletableFuture<byte[]> read(
             SharedLog log, int row, long from, long end, int maxBytes, ShardHost.Context context) {
         PartitionTable table = log.partitions();
-        PartitionKey partition = new PartitionKey(table.topicIdMsb(row), table.topicIdLsb(row), table.partition(row));
+        Uuid topicId = new Uuid(table.topicIdMsb(row), table.topicIdLsb(row));
+        int storedAs = table.partition(row);
         // The target may have completed an erasure that the source has not.
         return read(log.view(row), from, end, maxBytes, context.moveReaders(), batches -> context.erasures()
                 .eraser()
-                .applyToAll(partition, batches));
+                .applyToAll(topicId, storedAs, batches));
     }
 
     private static CompletableFuture<byte[]> read(

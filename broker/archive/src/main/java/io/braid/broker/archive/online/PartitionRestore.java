@@ -4,7 +4,6 @@ import io.braid.broker.peer.RestoreWriteRequest.Chunk;
 import io.braid.broker.peer.RestoreWriteResponse.Position;
 import io.braid.image.TopicImage;
 import io.braid.log.erase.BatchEraser;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.StreamState;
@@ -121,12 +120,9 @@ final class PartitionRestore {
     private ByteBuffer read(long offset, int maxBytes) throws IOException {
         try {
             ByteBuffer batches = shard.read(source, offset, maxBytes);
-            PartitionKey key = new PartitionKey(
-                    source.topicId().getMostSignificantBits(),
-                    source.topicId().getLeastSignificantBits(),
-                    source.partition());
-            return offset < eraser.erased().endOffset(key)
-                    ? ByteBuffer.wrap(eraser.applyToAll(key, Utils.toArray(batches)))
+
+            return offset < eraser.erased().endOffset(source.topicId(), source.partition())
+                    ? ByteBuffer.wrap(eraser.applyToAll(source.topicId(), source.partition(), Utils.toArray(batches)))
                     : batches;
         } catch (IOException e) {
             throw new IOException(name() + " cannot be read from offset " + offset + ": " + e.getMessage(), e);
