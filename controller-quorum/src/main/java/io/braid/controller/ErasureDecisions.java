@@ -96,9 +96,8 @@ public final class ErasureDecisions {
     public static Optional<String> checkStart(Erasure erasure, ClusterImage image) {
         TopicScope scope = erasure.scope();
         for (Restore restore : image.restores().running()) {
-            if (!erasure.origin().restored()
-                    && (restore.spec().scope().overlaps(scope)
-                            || restore.spec().targetScope().overlaps(scope))) {
+            if (restore.spec().scope().overlaps(scope)
+                    || restore.spec().targetScope().overlaps(scope)) {
                 return Optional.of("the restore of " + restore.spec().describe()
                         + " is running; wait for it, or run braid topics restores --cancel " + restore.name());
             }

@@ -75,7 +75,7 @@ public final class ErasuresCommand extends ReceiptCommand {
             }
             page.receipts()
                     .forEach(erasure ->
-                            print(json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs)));
+                            printRow(json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs)));
             after = page.next();
         } while (!after.isEmpty());
     }

@@ -38,7 +38,15 @@ class ErasureCommandsTest {
     private TestNode start(String name, String... more) throws Exception {
         return TestNode.start(
                 dir.resolve(name),
-                Stream.concat(Stream.of("shards.per.pool", "1", "offsets.topic.num.partitions", "1"), Stream.of(more))
+                Stream.concat(
+                                Stream.of(
+                                        "log.rewrite.interval.ms",
+                                        "50",
+                                        "shards.per.pool",
+                                        "1",
+                                        "offsets.topic.num.partitions",
+                                        "1"),
+                                Stream.of(more))
                         .toArray(String[]::new));
     }
 
@@ -52,7 +60,7 @@ class ErasureCommandsTest {
                         "backup.retention.ms",
                         "2000",
                         "remote.storage.delete.grace.ms",
-                        "100"));
+                        "4000"));
     }
 
     private static void write(TestNode node, String topic, String... lines) {

@@ -70,6 +70,7 @@ class MetricsPageTest {
         metrics.traffic().rejected(ApiKeys.PRODUCE, Errors.NOT_LEADER_OR_FOLLOWER);
         metrics.log().onAppended(2, 1000, 30);
         metrics.state().bindRecovery(() -> 0);
+        metrics.state().bindReceipts(() -> 0, () -> 0, () -> 0);
         metrics.state().bindKeyIndexes(() -> KeyIndexer.Totals.NONE);
         metrics.state().bind(new StateBudget(1 << 20), new StateCounters(), new OpenTransactionLimit());
         for (NodeGauges.Labeled depth : NodeGauges.Labeled.values()) {

@@ -2,6 +2,7 @@ package io.braid.broker.archive.erasure;
 
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
+import io.braid.controller.ErasureDecisions;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureTarget;
 import io.braid.image.ErasureTarget.End;
@@ -74,8 +75,16 @@ record Boundaries(ErasureNode node) {
                 .toList();
     }
 
+    /** Call this before reading ends, which a running restore would still advance. */
+    private void requireStartable(Erasure erasure) {
+        ErasureDecisions.checkStart(erasure, node.image()).ifPresent(problem -> {
+            throw Errors.POLICY_VIOLATION.exception(problem);
+        });
+    }
+
     /** Lowers the ends of a waiting erasure to this cluster's, because new records will use the offsets in between. */
     List<ErasureTarget> clamp(Erasure erasure) {
+        requireStartable(erasure);
         return erasure.targets().stream()
                 .flatMap(target ->
                         node

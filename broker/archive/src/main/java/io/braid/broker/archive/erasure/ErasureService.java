@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -133,8 +134,13 @@ public final class ErasureService implements Component {
 
     @Override
     public void close() {
-        requestThread.shutdownNow();
-        driverThread.shutdownNow();
+        requestThread.shutdown();
+        driverThread.shutdown();
+        try {
+            driverThread.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private record Handler<Q extends ApiMessage, R extends ApiMessage>(

@@ -164,7 +164,9 @@ record ReceiptRules(
                 : index.all().stream()
                         .filter(point -> point.timeMs() <= cleanMs)
                         .reduce((older, newer) -> newer)
-                        .map(point -> "the restore points up to " + point.name() + " have not expired yet")
+                        .map(point -> index.has(point.pointKey())
+                                ? "the restore points up to " + point.name() + " have not expired yet"
+                                : "the unfinished restore point " + point.name() + " stays for up to an hour")
                         .orElse("");
     }
 }

@@ -165,7 +165,7 @@ final class ErasureSync {
                                         id,
                                         false,
                                         "the erasure has spared " + topic.name()
-                                                + ", which is promoted or from another link; erase it there, and abandon the standby here"))
+                                                + ", which the link no longer maintains; erase it there, and abandon the standby here"))
                         .orElse(new Outcome(id, true, obstacle.orElse("")));
         };
     }
@@ -176,7 +176,7 @@ final class ErasureSync {
                 .filter(topic -> link.created(topic)
                         && !topic.isView()
                         && erasure.target(topic.id()).isEmpty()
-                        && (!own || (!topic.isMirrored() && erasure.covers(topic))))
+                        && (!own || ((!topic.isMirrored() || topic.isOrphanedCopy()) && erasure.covers(topic))))
                 .findFirst();
     }
 }

@@ -52,12 +52,13 @@ class ErasureRoutesTest {
     void keyIsHiddenImmediatelyAndAbsentFromTheReceipt() throws Exception {
         String body = "{\"topic\": \"t\", \"keys\": [\"alice\", 7, {\"base64\": \"YWxpY2U=\"}], \"deadline\": \"25d\"}";
         assertThat(http.post(PATH + "?dryRun", body).text()).contains("2 keys of the topic t (searching 1 record)");
-        await().until(() -> http.get("/v1/topics/t/keys/alice").status() == 200);
+        await().until(() ->
+                http.get("/v1/topics/t/keys/alice").json().path("records").size() == 1);
 
         TestHttpClient.Reply accepted = http.post(PATH, body);
 
         assertThat(accepted.status()).isEqualTo(202);
-        assertThat(http.get("/v1/topics/t/keys/alice").status()).isEqualTo(404);
+        assertThat(http.get("/v1/topics/t/keys/alice").text()).contains("\"records\":[]");
         String receipt = accepted.header("Location");
         assertThat(http.get(receipt).text()).contains("running", "outOfReach").doesNotContain("alice");
         assertThat(http.post(receipt + "/cancel", "{}").text()).contains("has already started");

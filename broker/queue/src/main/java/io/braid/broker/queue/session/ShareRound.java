@@ -223,7 +223,8 @@ final class ShareRound {
                 PartitionAccess.check(image, services.authorizer(), Caller.of(request.context()), partition.queue());
         if (error.isFailure()) {
             fail(partition, error);
-            if (session.hasOnly(failed.size())) {
+            // An erasure can take hours, and clients repeat a failed fetch immediately.
+            if (session.hasOnly(failed.size()) && error.error() != Errors.KAFKA_STORAGE_ERROR) {
                 maxWaitNs = 0;
             }
             return false;
