@@ -47,6 +47,7 @@ class LegacyCompactedLogTest {
             }
         }
         expected = Files.readAllLines(path.resolve("expected"));
+        Files.delete(path.resolve("expected")); // A log directory has a subdirectory of that name.
     }
 
     @Test

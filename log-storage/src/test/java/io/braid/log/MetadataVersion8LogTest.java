@@ -40,6 +40,7 @@ class MetadataVersion8LogTest {
             }
         }
         expected = Files.readAllLines(path.resolve("expected"));
+        Files.delete(path.resolve("expected")); // A log directory has a subdirectory of that name.
     }
 
     @Test
