@@ -6,7 +6,9 @@ import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Damages stored objects. The replicas must repair those of which they have a copy, and the operator puts the others back. */
 final class Accidents {
@@ -17,6 +19,8 @@ final class Accidents {
 
     /** Each object is struck only once, so that an oracle can tell that it was lost during an entire request. */
     private final Set<String> struck = new HashSet<>();
+
+    private final Set<String> lost = new HashSet<>();
 
     Accidents(World world, Bucket bucket, ArchiveOracle archives, PointOracle points) {
         this.world = world;
@@ -33,6 +37,9 @@ final class Accidents {
         for (String key : keys) {
             if (random.oneIn(share) && (!onlyRepairable || isRepairable(key)) && isDetectable(key) && struck.add(key)) {
                 bucket.damage(key, random);
+                if (!bucket.has(key)) {
+                    lost.add(key);
+                }
                 world.log((bucket.has(key) ? "corrupted " : "lost ") + key);
                 world.tally.count("objects damaged");
                 long delayMs = random.between(500, 10_000);
@@ -62,6 +69,16 @@ final class Accidents {
             world.log("put back " + key);
             bucket.put(key, original);
         }
+    }
+
+    /** Returns the objects as if no accident had happened. The nodes cannot delete an object while it is lost, so an unused one is omitted. */
+    Map<String, byte[]> undamagedObjects() {
+        Map<String, byte[]> objects = new TreeMap<>(bucket.objects);
+        objects.putAll(bucket.damaged);
+        lost.stream()
+                .filter(key -> archives.replicasOf(key).stream().noneMatch(replica -> archives.needs(replica, key)))
+                .forEach(objects::remove);
+        return objects;
     }
 
     void awaitRepairs() throws Exception {

@@ -243,7 +243,7 @@ final class ArchiveOracle implements FaultyStore.Observer {
         }
     }
 
-    private boolean needs(ArchiveReplica replica, String key) {
+    boolean needs(ArchiveReplica replica, String key) {
         return replica.mark()
                 .filter(mark -> keysOf(replica.keys(), mark.name()).contains(key))
                 .isPresent();

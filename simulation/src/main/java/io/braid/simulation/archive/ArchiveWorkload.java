@@ -61,6 +61,7 @@ public final class ArchiveWorkload implements Workload {
         points = new PointOracle(cluster, bucket, archives, graceMs);
         store.observers.addAll(List.of(archives, points));
         accidents = new Accidents(world, bucket, archives, points);
+        cluster.objects = accidents::undamagedObjects;
         trimmed = new TrimmedTopic(cluster);
         operator = new BackupOperator(cluster, bucket, points, this::topics);
         rewound = new RewoundTopic(cluster, operator);
@@ -157,6 +158,9 @@ public final class ArchiveWorkload implements Workload {
             world.await("a restore point", () -> !points.complete().isEmpty());
             PointOracle.Point point = random.pick(points.complete());
             new OfflineRestore(cluster, bucket, point, operator.owed(point)).run(random);
+        }
+        if (world.has("erasure")) {
+            operator.releaseHolds(random);
         }
         world.awaitNone(() -> {
             orphans.retainAll(archives.orphans());

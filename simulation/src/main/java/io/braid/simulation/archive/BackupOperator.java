@@ -1,5 +1,6 @@
 package io.braid.simulation.archive;
 
+import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.broker.operator.EndRestoreRequest;
@@ -113,6 +114,21 @@ final class BackupOperator {
                 request(new BackupRequest("", hold, BackupRequest.RELEASE), random);
             }
         }
+    }
+
+    /** Releases all holds, including those whose requests seemed to fail. */
+    void releaseHolds(SeededRandom random) throws Exception {
+        points.held.clear();
+        world.awaitNone(() -> {
+            List<String> holds = PointIndex.list(bucket.store, cluster.image().clusterId()).holds().stream()
+                    .map(hold -> hold.name())
+                    .filter(name -> name.startsWith("hold-"))
+                    .toList();
+            for (String hold : holds) {
+                request(new BackupRequest("", hold, BackupRequest.RELEASE), random);
+            }
+            return holds;
+        });
     }
 
     void restore(SeededRandom random) throws Exception {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -43,6 +44,9 @@ public final class Cluster {
     public Function<Machine, ObjectStore> stores = machine -> {
         throw new IllegalStateException("the cluster has no object store");
     };
+
+    /** Returns the store's objects by key, for oracles. */
+    public Supplier<Map<String, byte[]>> objects = Map::of;
 
     private Admin admin;
     private ClusterImage image;

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -58,6 +59,16 @@ final class SimDirectory implements Inode {
 
     List<String> names() {
         return List.copyOf(cached.keySet());
+    }
+
+    void forEachFile(String path, BiConsumer<String, byte[]> visitor) {
+        cached.forEach((name, child) -> {
+            if (child instanceof SimDirectory directory) {
+                directory.forEachFile(path + "/" + name, visitor);
+            } else {
+                visitor.accept(path + "/" + name, ((SimFile) child).writtenPages());
+            }
+        });
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.braid.simulation.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -72,6 +73,11 @@ public final class SimDisk {
         failed = false;
         wasFull = false;
         return mounted.getPath("/");
+    }
+
+    /** Visits the path and the written pages of every file, without faults, delays or a mount. */
+    public void forEachFile(BiConsumer<String, byte[]> visitor) {
+        root.forEachFile("", visitor);
     }
 
     /** Returns false if the process has died. */

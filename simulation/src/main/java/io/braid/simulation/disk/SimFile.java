@@ -1,5 +1,6 @@
 package io.braid.simulation.disk;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.util.Arrays;
@@ -31,6 +32,13 @@ final class SimFile implements Inode {
 
     long size() {
         return size;
+    }
+
+    /** Returns the contents without holes and preallocated pages. */
+    byte[] writtenPages() {
+        ByteArrayOutputStream pages = new ByteArrayOutputStream();
+        Arrays.stream(cached).filter(page -> page != null && page != ZEROS).forEach(pages::writeBytes);
+        return pages.toByteArray();
     }
 
     @Override

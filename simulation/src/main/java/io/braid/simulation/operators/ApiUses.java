@@ -14,6 +14,7 @@ final class ApiUses {
     static final Map<String, String> SENT = Map.ofEntries(
             Map.entry("archive", "UploadShards CreateBackup HoldBackup StartRestore EndRestore"),
             Map.entry("conditions", "Produce InitProducerId"),
+            Map.entry("erasure", "Erase"),
             Map.entry("groups", "JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat DeleteGroups"),
             Map.entry("mirroring", "AlterMirror CreateAcls DeleteAcls SyncErasures"),
             Map.entry("moves", "SubmitCommand"),
@@ -42,8 +43,8 @@ final class ApiUses {
             "AlterConfigs AlterPartitionReassignments DeleteTopicsByPrefix",
             "it carries HTTP requests, which are not simulated",
             "SchemaRegistry",
-            "the oracles expect every acknowledged record",
-            "Erase AlterErasures",
+            "the oracle expects every erasure to complete everywhere",
+            "AlterErasures",
             "a forced abort breaks the atomicity that the oracles check",
             "WriteTxnMarkers",
             "no client has a SCRAM user or a metrics subscription",

@@ -9,6 +9,7 @@ import io.braid.simulation.coordinators.OffsetWorkload;
 import io.braid.simulation.coordinators.StreamsWorkload;
 import io.braid.simulation.coordinators.TokenWorkload;
 import io.braid.simulation.coordinators.TransactionWorkload;
+import io.braid.simulation.erasure.ErasureWorkload;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.keys.KeyWorkload;
@@ -240,6 +241,16 @@ public enum Feature {
      * <p>Checks: no reader has a gap or a duplicate; only a log start moves a reader; a retry is stored once.
      */
     LIVE_STREAMS(LiveWorkload::new),
+
+    /**
+     * Keys, topics and prefixes are erased from busy, idle and compacted topics, during open transactions and while a
+     * replica is offline; some runs have a standby, whose link is paused. Mixed runs often add moves, and the archive
+     * with its holds.
+     *
+     * <p>Checks: a search of all files and decompressed objects finds the records before their erasure, and none when
+     * the receipt completes; every receipt completes; all other records keep their offsets.
+     */
+    ERASURE(ErasureWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

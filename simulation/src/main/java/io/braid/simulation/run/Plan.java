@@ -40,6 +40,12 @@ public record Plan(long seed, int steps, List<Feature> features, String bug, Lis
         for (String name : features.split(",", -1)) {
             selected.addAll(select(name, random));
         }
+        if (features.equals("mixed") && selected.contains(Feature.ERASURE)) {
+            // These features create most of the copies that an erasure must reach.
+            Stream.of(Feature.MOVES, Feature.ARCHIVE)
+                    .filter(each -> random.oneIn(2))
+                    .forEach(selected::add);
+        }
         return new Plan(
                 seed, DEFAULT_STEPS, List.copyOf(selected), Bugs.named(bug).name(), null, null);
     }

@@ -28,6 +28,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -80,12 +81,16 @@ public record TopicClient(Cluster cluster) {
 
     /** Reads topics from start to end with a new consumer, including aborted records. */
     public List<ConsumerRecord<String, String>> read(List<String> topics) throws Exception {
+        return read(topics, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    public List<ConsumerRecord<String, String>> read(List<String> topics, IsolationLevel isolation) throws Exception {
         List<TopicPartition> partitions =
                 topics.stream().flatMap(topic -> partitions(topic).stream()).toList();
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         SimProcess reader = cluster.world.spawn("topic-reader", () -> {
-            KafkaConsumer<String, String> consumer =
-                    cluster.kafkaConsumer("auto.offset.reset", "earliest", "fetch.max.wait.ms", 100);
+            KafkaConsumer<String, String> consumer = cluster.kafkaConsumer(
+                    "auto.offset.reset", "earliest", "fetch.max.wait.ms", 100, "isolation.level", isolation.toString());
             consumer.assign(partitions);
             consumer.endOffsets(partitions).forEach((partition, end) -> {
                 while (consumer.position(partition) < end) {

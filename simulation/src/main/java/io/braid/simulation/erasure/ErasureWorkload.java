@@ -1,0 +1,214 @@
+package io.braid.simulation.erasure;
+
+import io.braid.broker.operator.EraseRequest;
+import io.braid.broker.operator.EraseResponse;
+import io.braid.image.BrokerImage;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureStep;
+import io.braid.image.TopicScope;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Bug;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Requests;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.cluster.World;
+import io.braid.simulation.faults.Outages;
+import io.braid.simulation.kernel.SimProcess;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+
+/** Erases keys, topics and prefixes, and searches all files and objects as soon as a receipt reports completion. */
+public final class ErasureWorkload implements Workload {
+    public static final List<Bug> BUGS = List.of(
+            new Bug(
+                    "receipt-omits-offline-broker",
+                    "an erasure completes while an offline broker still has the records",
+                    "erasure",
+                    cluster -> Probes.around(
+                            "io.braid.broker.archive.erasure.ReceiptRules.obstacle",
+                            call -> call.argument(BrokerImage.class).fenced() ? "" : call.proceed())),
+            new Bug(
+                    "erasure-matches-all-keys",
+                    "an erasure also removes the records of other keys",
+                    "erasure",
+                    cluster -> Probes.skip("io.braid.image.ErasedKeys.hash", Uuid.ONE_UUID)));
+
+    private static final long POLL_MS = 50;
+
+    private final Cluster cluster;
+    private final World world;
+    private final Customers customers;
+    private final Optional<Standby> standby;
+    private final Requests requests = new Requests();
+    private final List<Long> unchecked = new ArrayList<>();
+    private final Set<String> erasedValues = new TreeSet<>();
+    private int requesting;
+
+    public ErasureWorkload(Cluster cluster) {
+        this.cluster = cluster;
+        world = cluster.world;
+        customers = new Customers(cluster);
+        SeededRandom random = world.random("erasure");
+        // The probes of mirroring would also affect this link.
+        standby = random.oneIn(3) && !world.has("mirroring") ? Optional.of(new Standby(cluster)) : Optional.empty();
+        if (world.features().size() == 1 && random.oneIn(2)) {
+            // Only erasures then seal segments and remove deleted topics.
+            cluster.set("log.roll.ms=3600000 log.rewrite.max.dead.age.ms=3600000 log.rewrite.sort.after.ms=3600000");
+        }
+    }
+
+    @Override
+    public void start() throws Exception {
+        customers.start();
+        if (standby.isPresent()) {
+            standby.get().start();
+        }
+    }
+
+    @Override
+    public List<Action> actions() {
+        List<Action> actions = new ArrayList<>(List.of(
+                new Action("erase keys", 25, this::eraseKeys),
+                new Action("erase topics", 8, this::eraseTopics),
+                new Outages(cluster).overlapping("kill during an erasure", 6, (machine, random) -> {
+                    eraseKeys(random);
+                    Thread.sleep(random.between(0, 1_500));
+                    machine.kill();
+                    Thread.sleep(random.between(0, 12_000));
+                    return machine::start;
+                })));
+        standby.ifPresent(one -> actions.addAll(one.actions()));
+        return actions;
+    }
+
+    private void eraseKeys(SeededRandom random) throws Exception {
+        String topic = random.oneIn(3) ? Customers.PROFILES : Customers.ORDERS;
+        erase(
+                TopicScope.topic(topic),
+                Stream.generate(() -> customers.keyIn(topic, customers.leave(random)))
+                        .limit(random.between(1, 3))
+                        .toList(),
+                random);
+    }
+
+    private void eraseTopics(SeededRandom random) throws Exception {
+        String topic = random.pick(Customers.IDLE);
+        erase(
+                random.oneIn(2) ? TopicScope.topic(topic) : TopicScope.prefix(topic.substring(0, topic.length() - 1)),
+                List.of(),
+                random);
+    }
+
+    /** Starts an erasure. A record that is in flight during the request may be erased or survive. */
+    private void erase(TopicScope scope, List<String> keys, SeededRandom random) throws Exception {
+        Predicate<MarkedRecord> covered =
+                record -> scope.contains(record.topic) && (keys.isEmpty() || keys.contains(record.key));
+        List<MarkedRecord> earlier = customers.records.stream()
+                .filter(covered)
+                .filter(record -> record.offset >= 0)
+                .toList();
+        requireFound(earlier);
+        earlier.forEach(record -> record.erased = true);
+        EraseRequest request = new EraseRequest(
+                random.nextLong(),
+                scope.name(),
+                scope.prefixed(),
+                keys.stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toList(),
+                random.between(1, 60_000),
+                false);
+        requesting++;
+        world.await("the start of " + request.summary(), () -> {
+            world.log(request.summary() + " " + keys + ": "
+                    + requests.send(random.pick(cluster.machines), request, EraseResponse.class)
+                            .map(response -> response.error() + " " + response.message()));
+            return cluster.image().erasures().get(request.id()).isPresent();
+        });
+        customers.records.stream().filter(covered).forEach(record -> record.removable = true);
+        requesting--;
+        unchecked.add(request.id());
+        SimProcess.current().start("receipt", () -> followReceipt(request.id(), earlier));
+    }
+
+    /** Proves that the search can find the records, unless a concurrent request may have erased them. */
+    private void requireFound(List<MarkedRecord> earlier) {
+        Map<String, String> found = Markers.search(cluster);
+        for (MarkedRecord record : earlier) {
+            String location = found.get(record.value);
+            world.check(
+                    location != null || record.erased || !record.mustSurvive() || requesting > 0,
+                    "the search finds a record before its erasure",
+                    record::toString);
+            if (location != null) {
+                world.tally.count("markers found in " + (location.startsWith(cluster.name) ? "files" : "objects"));
+            }
+        }
+    }
+
+    private void followReceipt(long id, List<MarkedRecord> earlier) throws InterruptedException {
+        while (!receipt(id).isFinished()) {
+            Thread.sleep(POLL_MS);
+        }
+        Set<String> markers = new TreeSet<>();
+        earlier.forEach(record -> markers.addAll(List.of(record.key, record.value)));
+        customers.records.stream()
+                .filter(record -> !markers.contains(record.value))
+                .forEach(record -> markers.remove(record.key));
+        requireAbsent(markers, "a complete erasure leaves no copy");
+        earlier.forEach(record -> erasedValues.add(record.value));
+        world.tally.count("erasures completed" + (standby.isPresent() ? " with a standby" : ""));
+        unchecked.remove(id);
+    }
+
+    private Erasure receipt(long id) {
+        return cluster.image().erasures().get(id).orElseThrow();
+    }
+
+    private void requireAbsent(Set<String> markers, String invariant) {
+        Map<String, String> found = Markers.search(cluster);
+        standby.ifPresent(one -> found.putAll(Markers.search(one.cluster)));
+        for (MarkedRecord record : customers.records) {
+            for (String marker : List.of(record.value, record.key)) {
+                world.check(
+                        !markers.contains(marker) || !found.containsKey(marker),
+                        invariant,
+                        () -> found.get(marker) + " has " + marker + " of " + record);
+            }
+        }
+    }
+
+    /** Erases once more, now on idle shards. */
+    @Override
+    public void drain() throws Exception {
+        customers.drain();
+        SeededRandom random = world.random("idle erasure");
+        eraseKeys(random);
+        eraseTopics(random);
+    }
+
+    @Override
+    public void verify() throws Exception {
+        world.awaitNone(() -> unchecked.stream()
+                .map(this::receipt)
+                .map(erasure -> "the erasure " + erasure.request().name() + ": "
+                        + erasure.steps().stream()
+                                .filter(ErasureStep::isPending)
+                                .toList())
+                .toList());
+        customers.verify(cluster);
+        if (standby.isPresent()) {
+            customers.verify(standby.get().cluster);
+        }
+        requireAbsent(erasedValues, "erased records do not return");
+        standby.ifPresent(Standby::stop);
+    }
+}
