@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the conformance suite of the Durable Streams protocol, except for forks and subscriptions, and its Python and JavaScript clients.
 #   tests/durable-streams.sh [NODES]     one node by default; BASE sets the base port, as for tests/cluster.sh
+# Run it on an idle machine, because the expiry tests fail if a request takes half a second.
 # Requires Node.js 20.19, npm, and python3 with venv. Installs into tests/clients/durable-streams, at the versions pinned there.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -34,7 +35,7 @@ wait "$starting"
 STREAM_URLS=$(for id in $(seq "$NODES"); do echo "http://127.0.0.1:$((BASE + 10 * id + 6))"; done | paste -sd, -)
 export STREAM_URLS
 timeout 120 .venv/bin/python client.py
-timeout 600 node_modules/.bin/vitest run --testNamePattern '^(?! ?Fork - )' --testTimeout 30000 --maxConcurrency 20 --reporter dot
+timeout 600 node_modules/.bin/vitest run --testNamePattern '^(?! ?Fork - )' --testTimeout 30000 --reporter dot
 if grep -a ' ERROR ' "$DIR"/*.out; then
   echo "FAIL durable-streams: a node logged an error" >&2
   exit 1
