@@ -128,7 +128,7 @@ final class PartitionFeed implements EventFeed {
         }
         for (Record record : page.records()) {
             positions.put(partition, record.offset() + 1);
-            if (query.filter().matches(record, decoder)) {
+            if (query.filter().matches(partition, record, decoder)) {
                 chunk.addRecord(
                         Positions.text(positions),
                         RecordReading.stored(partition, record, query.maxValue(), decoder)

@@ -40,6 +40,7 @@ final class RecordDecoder {
     private final Executor threads;
     private final RecordDisplay display;
     private long scanUntilNs;
+    private Optional<HiddenRecords> hidden = Optional.empty();
 
     private RecordDecoder(
             NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads, RecordDisplay display) {
@@ -58,6 +59,16 @@ final class RecordDecoder {
                 wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty(),
                 call.client().executor(),
                 RecordDisplay.of(call.query()));
+    }
+
+    /** Makes key filters omit erased records, and returns this decoder. */
+    RecordDecoder hiding(HiddenRecords erased) {
+        hidden = Optional.of(erased);
+        return this;
+    }
+
+    boolean hides(int partition, Record record) {
+        return hidden.isPresent() && record.hasKey() && hidden.get().contains(partition, record);
     }
 
     /**
@@ -183,7 +194,7 @@ final class RecordDecoder {
         return Encoded.of(record.value(), lastHeader(record, Encoded.VALUE_HEADER));
     }
 
-    private static byte[] lastHeader(Record record, String name) {
+    static byte[] lastHeader(Record record, String name) {
         byte[] value = null;
         for (Header header : record.headers()) {
             value = header.key().equals(name) ? header.value() : value;

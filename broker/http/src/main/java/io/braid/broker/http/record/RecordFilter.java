@@ -61,6 +61,11 @@ final class RecordFilter {
         return value.isEmpty() && headerName.isEmpty();
     }
 
+    /** Tests a fetched record. A filter with a key omits erased records, as the key index does. */
+    boolean matches(int partition, Record record, RecordDecoder decoder) {
+        return matches(record, decoder) && (key.isEmpty() || !decoder.hides(partition, record));
+    }
+
     boolean matches(Record record, RecordDecoder decoder) {
         return (headerName.isEmpty() || matchesHeader(record))
                 && (key.isEmpty()

@@ -285,7 +285,7 @@ final class RecordReading {
                             from,
                             record -> {
                                 scannedRecords++;
-                                if (query.filter().matches(record, decoder)) {
+                                if (query.filter().matches(fetched.partition(), record, decoder)) {
                                     merge.add(stored(fetched.partition(), record, query.maxValue(), decoder)
                                             .orPlaceholder());
                                 }

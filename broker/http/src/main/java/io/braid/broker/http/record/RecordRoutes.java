@@ -89,7 +89,7 @@ public final class RecordRoutes {
 
     private CompletableFuture<Response> readPage(Call call, TopicImage topic, boolean wholeValues) {
         RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, schemas);
+        RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
         TopicTag tag = TopicTag.of(topic, cluster.image());
         if (tag.isStale(call.query().text("from", ""))) {
             throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));

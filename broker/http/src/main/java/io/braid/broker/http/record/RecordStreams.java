@@ -107,7 +107,7 @@ record RecordStreams(
         Caller caller = call.caller();
         authorize(caller, topic);
         RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, schemas);
+        RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
         TopicTag tag = TopicTag.of(topic, cluster.image());
         RecordQuery given = RecordQuery.of(call.query(), topic, tag, last, source.nowMs(), forApplications);
         boolean all = call.query().text("partition", "").isEmpty();

@@ -107,7 +107,7 @@ final class ScanProgress {
                     scannedRecords++;
                     advance(lane, record.offset() + 1);
                     boolean more = isTooOld(record.timestamp())
-                            || !query.filter().matches(record, decoder)
+                            || !query.filter().matches(partition, record, decoder)
                             || sink.test(RecordReading.stored(partition, record, query.maxValue(), decoder)
                                     .orPlaceholder());
                     skipRest[0] = more && decoder.hasTime() && record.offset() + 1 < batch.end();
