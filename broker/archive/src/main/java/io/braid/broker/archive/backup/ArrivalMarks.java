@@ -66,6 +66,10 @@ public record ArrivalMarks(ClusterImage image) {
                 .max();
     }
 
+    boolean hasMarks(int shardId) {
+        return !marks(shardId).isEmpty();
+    }
+
     /** Returns a shard's marks, newest first. */
     private List<Mark> marks(int shardId) {
         return image.config(ClusterImage.STORE_CLAIM_RESOURCE, resource(shardId)).keySet().stream()

@@ -46,7 +46,8 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image, M
         Map<Integer, Integer> lostEpochs = new HashMap<>();
         for (LogHistory log : logs) {
             if (targets.contains(log.shardId())) {
-                lastLostEpoch(log, pointEpochs.getOrDefault(log.shardId(), 0))
+                int currentEpoch = image.shard(log.shardId()).orElseThrow().leaderEpoch();
+                lastLostEpoch(log, pointEpochs.getOrDefault(log.shardId(), 0), currentEpoch)
                         .ifPresent(epoch -> lostEpochs.put(log.shardId(), epoch));
                 new ArrivalMarks(image)
                         .lastLostEpoch(log).stream()
@@ -66,8 +67,7 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image, M
     }
 
     /** Compares a log with the newest catalog of each epoch from {@code firstEpoch} on, except the current one. */
-    private OptionalInt lastLostEpoch(LogHistory log, int firstEpoch) throws StoreException {
-        int currentEpoch = image.shard(log.shardId()).orElseThrow().leaderEpoch();
+    OptionalInt lastLostEpoch(LogHistory log, int firstEpoch, int currentEpoch) throws StoreException {
         ShardKeys keys = new ShardKeys(image.clusterId(), log.shardId());
         Map<Integer, ObjectStore.Listed> newest = new TreeMap<>(Comparator.reverseOrder());
         if (firstEpoch < currentEpoch) {
@@ -82,7 +82,10 @@ record MovedRecords(ObjectStore store, RestorePoint point, ClusterImage image, M
             ObjectName name = keys.objectOf(object.key()).orElseThrow();
             long endLsn =
                     Catalog.loadIfIntact(store, keys, name).map(Catalog::endLsn).orElse(0L);
-            if (!log.hasCommitted(name.epoch(), endLsn)) {
+            // A leader stores its first, empty catalog before it commits anything, so that only substitutes for missing
+            // marks.
+            boolean evidence = endLsn > 0 || !new ArrivalMarks(image).hasMarks(log.shardId());
+            if (evidence && !log.hasCommitted(name.epoch(), endLsn)) {
                 return OptionalInt.of(name.epoch());
             }
         }

@@ -6,6 +6,10 @@ import io.braid.broker.shard.LogHistory;
 import io.braid.controller.Command;
 import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
+import io.braid.log.catalog.Catalog;
+import io.braid.log.remote.ObjectName;
+import io.braid.log.remote.ShardKeys;
+import io.braid.log.store.MemoryStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +33,22 @@ class ArrivalMarksTest {
         assertThat(marks().lastLostEpoch(logWithSecondEpochAt(19))).hasValue(1);
         assertThat(controller.image().config((byte) 120, controller.image().clusterId() + "/arrivals/3"))
                 .containsOnlyKeys("1-20", "2-30");
+    }
+
+    @Test
+    void emptyCatalogOfLeaderThatCommittedNothingIsNoLoss() throws Exception {
+        LocalController cluster = LocalController.withOneBroker(1, "PLAINTEXT", "localhost", 1);
+        MemoryStore store = new MemoryStore();
+        Catalog.empty(new ObjectName(0, 1))
+                .save(store, new ShardKeys(cluster.image().clusterId(), 3));
+        LogHistory log = logWithSecondEpochAt(20);
+        assertThat(new MovedRecords(store, null, cluster.image(), null).lastLostEpoch(log, 0, 2))
+                .as("without marks, the catalog is the only evidence")
+                .hasValue(0);
+
+        cluster.apply(new ArrivalMarks(cluster.image()).add(3, 2, 30));
+        assertThat(new MovedRecords(store, null, cluster.image(), null).lastLostEpoch(log, 0, 2))
+                .isEmpty();
     }
 
     private static LogHistory logWithSecondEpochAt(long lsn) {
