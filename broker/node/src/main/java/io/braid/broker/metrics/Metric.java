@@ -445,7 +445,7 @@ enum Metric {
             "braid.shard.missing.log.elections",
             Kind.COUNTER,
             "elections",
-            "The number of elections that this broker requested or accepted although the directory of the last in-sync replica was missing."),
+            "The number of elections that this broker requested or accepted although the directory of the last in-sync replica was missing or unverified."),
     SHARD_DEFECTS(
             "braid.shard.defects",
             Kind.COUNTER,
@@ -558,7 +558,7 @@ enum Metric {
             Kind.COUNTER,
             "reads",
             "The number of times that a reader of a view or scan missed records"
-                    + " (retention, old_format or added_partitions).",
+                    + " (retention, old_format or added_partitions), or may have (unverified).",
             "cause"),
     FETCH_BYTES_HELD(
             "braid.fetch.held.bytes",
