@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -91,6 +92,11 @@ final class KeyFile {
             if (ROUNDED.matcher(key).matches()) {
                 throw new IllegalArgumentException("line " + row.line()
                         + " has a number that a spreadsheet has rounded; export the column as text, or " + EXACT);
+            }
+            if (!Normalizer.isNormalized(key, Normalizer.Form.NFC)) {
+                throw new IllegalArgumentException("line " + row.line()
+                        + " has a decomposed character, which would not match its usual form; convert the file to Unicode NFC, or "
+                        + EXACT);
             }
             if (OTHER_QUOTES.matcher(key).matches() || key.lines().count() > 1) {
                 throw new IllegalArgumentException("line " + row.line()

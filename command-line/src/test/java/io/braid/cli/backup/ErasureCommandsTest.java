@@ -19,8 +19,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -191,6 +193,29 @@ class ErasureCommandsTest {
             assertThat(read(node, "dlq.b", 0).values()).containsExactly("kept");
         }
         assertNoSecretIn("node");
+    }
+
+    @Test
+    @Tag("release")
+    void rateThatCannotMeetTheDeadlineIsReported() throws Exception {
+        try (TestNode node = start("node", "log.rewrite.bytes.per.second", "1048576");
+                var producer = node.producer()) {
+            braid(node, "topics create t --partitions 1");
+            assertThat(CommandLineRun.of("erase", "t", "-k", "0", "--dry-run", "--bootstrap", node.bootstrap())
+                            .err())
+                    .isEmpty();
+            for (int i = 0; i < 1000; i++) {
+                var unused =
+                        producer.send(new ProducerRecord<>("t", new byte[] {(byte) ('0' + i % 2)}, new byte[60_000]));
+            }
+            producer.flush();
+
+            CommandLineRun run = CommandLineRun.of(
+                    "erase", "t", "-k", "0", "--deadline", "40s", "-y", "--bootstrap", node.bootstrap());
+
+            assertThat(run.err()).contains("raise log.rewrite.bytes.per.second");
+            WAIT.until(() -> braid(node, "health").contains("the rewrite rate cannot meet: 1"));
+        }
     }
 
     private static void reject(TestNode node, String group, String topics, long records) {

@@ -7,7 +7,7 @@ package io.braid.broker.erase;
  */
 public record ErasureSchedule(long keptMs) {
     /** In the worst case, every byte is rewritten once, and searched twice at half the rate. */
-    private static final int PASSES = 5;
+    static final int PASSES = 5;
 
     /** The time for seals, checkpoints and the intervals of the merger and the cleaner. */
     private static final long STEPS_MS = 60_000;

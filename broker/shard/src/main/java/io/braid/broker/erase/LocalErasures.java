@@ -73,7 +73,7 @@ public final class LocalErasures implements Component {
 
     // Owned by the erasure thread.
     private NavigableSet<Long> ids = new TreeSet<>();
-    private long rewriteAllMs;
+    private volatile long rewriteAllMs;
 
     /**
      * The state of one shard on this broker.
@@ -150,6 +150,11 @@ public final class LocalErasures implements Component {
         return nextReport
                 .updateAndGet(next -> next == null ? new CompletableFuture<>() : next)
                 .copy();
+    }
+
+    /** Returns the time that an erasure would need if it affected all of this broker's logs, as of the last round. */
+    public long worstCaseMs() {
+        return ErasureSchedule.PASSES * rewriteAllMs;
     }
 
     @Override

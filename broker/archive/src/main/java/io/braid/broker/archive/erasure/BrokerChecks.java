@@ -82,6 +82,17 @@ final class BrokerChecks {
                 });
     }
 
+    /** Returns the longest time that this broker's rate limit could require. A preview waits briefly for current sizes. */
+    long worstCaseMs(boolean preview) {
+        if (preview) {
+            ErasureNode.await(node.metadata()
+                    .runtime()
+                    .orTimeout(local.report(), Duration.ofSeconds(1))
+                    .handle((report, failure) -> true));
+        }
+        return local.worstCaseMs();
+    }
+
     private Finding finding(Erasure erasure, boolean fresh) {
         Optional<LocalErasures.Report> report = latest;
         Map<Boolean, List<ShardErasure>> left = report.stream()

@@ -70,7 +70,7 @@ public final class ErasureService implements Component {
                 OperatorApis.api(OperatorApis.ERASE),
                 new Handler<EraseRequest, EraseResponse>(
                         requestThread,
-                        (caller, request) -> new NewErasure(node, authorizer, caller, request).run(),
+                        (caller, request) -> new NewErasure(node, checks, authorizer, caller, request).run(),
                         EraseResponse::new));
         table.vendor(
                 OperatorApis.api(OperatorApis.LIST_ERASURES),

@@ -19,23 +19,28 @@ import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.log.store.StoreException;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Validates, previews and starts the erasure of one request. Blocks, and throws an {@link ApiException}. */
-record NewErasure(ErasureNode node, Authorizer authorizer, Caller caller, EraseRequest request) {
+record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, Caller caller, EraseRequest request) {
     private static final int MAX_COUNTED_PARTITIONS = 10_000;
+    private static final long LEADER_WAIT_MS = 5_000;
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
     private static final long MAX_WITHIN_MS = Duration.ofDays(3650).toMillis();
 
     static boolean mayErase(Authorizer authorizer, Caller caller, TopicScope scope) {
@@ -60,8 +65,7 @@ record NewErasure(ErasureNode node, Authorizer authorizer, Caller caller, EraseR
         if (request.keys().isEmpty() || topics.isEmpty()) {
             records = request.validateOnly() ? countRecords(topics) : -1;
         } else {
-            Map<Partition, Range> ranges =
-                    new Boundaries(node).read(Boundaries.partitions(topics.get(0), request.keys()));
+            Map<Partition, Range> ranges = awaitRanges(Boundaries.partitions(topics.get(0), request.keys()));
             targets = List.of(Boundaries.target(ErasureTarget.Kind.KEYS, topics.get(0), ranges));
             records = sum(ranges);
         }
@@ -76,6 +80,22 @@ record NewErasure(ErasureNode node, Authorizer authorizer, Caller caller, EraseR
                 count,
                 records,
                 warnings);
+    }
+
+    /** Outlasts an election, and the opening of a new topic's shard. */
+    private Map<Partition, Range> awaitRanges(List<Partition> partitions) {
+        NodeRuntime runtime = node.metadata().runtime();
+        long endMs = runtime.monotonicMs() + LEADER_WAIT_MS;
+        while (true) {
+            try {
+                return new Boundaries(node).read(partitions);
+            } catch (LeaderNotAvailableException e) {
+                if (runtime.monotonicMs() >= endMs) {
+                    throw e;
+                }
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+            }
+        }
     }
 
     private boolean isRepeated(Erasure earlier) {
@@ -209,6 +229,12 @@ record NewErasure(ErasureNode node, Authorizer authorizer, Caller caller, EraseR
         if (node.store().isPresent() && withinMs() < keptMs) {
             warnings.add("restore points and replaced objects stay for " + keptMs
                     + " ms, so the erasure may become overdue; choose a later deadline");
+        }
+        long neededMs = checks.worstCaseMs(request.validateOnly());
+        if (neededMs > withinMs() - (node.store().isPresent() && withinMs() > keptMs ? keptMs : 0)) {
+            warnings.add(
+                    "broker " + node.id()
+                            + " may be unable to search and rewrite its logs in time; choose a later deadline, or raise log.rewrite.bytes.per.second");
         }
         for (Restore restore : image.restores().all()) {
             RestoreSpec spec = restore.spec();
