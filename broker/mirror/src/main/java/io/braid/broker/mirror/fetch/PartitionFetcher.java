@@ -83,8 +83,6 @@ public final class PartitionFetcher {
     private boolean sendsEpoch;
     /** Whether a Braid source has returned a gap, as it does for a topic that was compacted in the past. */
     private boolean sawGap;
-    /** See {@link SourceLeader#removesMarkers}. */
-    private boolean removesMarkers;
     /** The end of the stored copy. Earlier releases may have left undecided transactions below it. */
     private long inheritedEnd;
 
@@ -218,7 +216,6 @@ public final class PartitionFetcher {
             unverified = checked;
             sendsEpoch = leader.checksEpochs();
             mode = leader.mode();
-            removesMarkers = leader.removesMarkers();
             heard = false;
             step = Step.FETCH;
         }
@@ -300,9 +297,12 @@ public final class PartitionFetcher {
                 : copy(batches, summary, nowMs);
     }
 
-    /** Returns whether an inherited transaction is still open, and the source does not list it as aborted. */
+    /**
+     * Returns whether an inherited transaction is still open, and the source does not list it as aborted. The source's
+     * metadata version proves nothing, because it may have removed the marker before an upgrade.
+     */
     private boolean mayLackCommitMarker(Fetched fetched) {
-        return removesMarkers
+        return mode == FetchMode.BRAID_COMMITTED
                 && skipOffset == 0
                 && position.firstOpenOffset() < inheritedEnd
                 && fetched.aborted().stream()

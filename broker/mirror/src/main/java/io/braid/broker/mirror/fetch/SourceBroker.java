@@ -93,9 +93,7 @@ final class SourceBroker {
     private void join(ActivePartition partition) {
         boolean checksIds = version >= ID_VERSION && partition.core.hasSourceId();
         partition.waiting = false;
-        partition.core.onLeader(
-                new SourceLeader(version >= EPOCH_VERSION, checksIds, mode, connection.removesCommitMarkers()),
-                link.nowMs());
+        partition.core.onLeader(new SourceLeader(version >= EPOCH_VERSION, checksIds, mode), link.nowMs());
         if (link.hasFeed() && !partition.revisited) {
             partition.core.onSuspectedChange(partition.leaderEpoch);
         }

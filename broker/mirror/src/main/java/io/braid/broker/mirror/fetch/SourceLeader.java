@@ -6,6 +6,5 @@ package io.braid.broker.mirror.fetch;
  *
  * @param checksEpochs whether it reports a diverging epoch (Fetch version 12, Kafka 2.7)
  * @param checksIds whether fetches name the topic by the id that it had when the copy started (version 13, Kafka 3.1)
- * @param removesMarkers whether its compaction may remove a commit marker while the records remain
  */
-public record SourceLeader(boolean checksEpochs, boolean checksIds, FetchMode mode, boolean removesMarkers) {}
+public record SourceLeader(boolean checksEpochs, boolean checksIds, FetchMode mode) {}

@@ -38,9 +38,9 @@ class PartitionFetcherTest {
     private static final Uuid SOURCE_ID = new Uuid(7, 7);
     private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true, true);
     private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false, true);
-    private static final SourceLeader NEW = new SourceLeader(true, true, FetchMode.KAFKA, false);
-    private static final SourceLeader OLD = new SourceLeader(false, false, FetchMode.KAFKA, false);
-    private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID, false);
+    private static final SourceLeader NEW = new SourceLeader(true, true, FetchMode.KAFKA);
+    private static final SourceLeader OLD = new SourceLeader(false, false, FetchMode.KAFKA);
+    private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID);
     private static final ByteBuffer NO_RECORDS = ByteBuffer.allocate(0);
 
     private long nowMs = 500_000 * HOUR_MS;
@@ -300,7 +300,7 @@ class PartitionFetcherTest {
     @ParameterizedTest
     @CsvSource({"KAFKA, true", "BRAID_COMMITTED, false"})
     void committedBatchesFromBraidDoNotDependOnMarkers(FetchMode mode, boolean flag) {
-        start(COMPACTED, new SourceLeader(true, true, mode, false), stored(0));
+        start(COMPACTED, new SourceLeader(true, true, mode), stored(0));
         // Producer 1 has lost the commit markers at 11 and 16. The response starts below the end of the copy.
         ByteBuffer log =
                 join(abort(1, 9), data(1, 10), data(1, 12), data(2, 13), abort(1, 14), data(1, 15), data(2, 17));
@@ -349,10 +349,9 @@ class PartitionFetcherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 11, MARKER_MISSING", "true, 8, NONE", "false, 11, NONE"})
-    void laterAbortCannotHideATransactionThatLostItsCommitMarker(
-            boolean removesMarkers, long abortedFrom, CopyFault fault) {
-        start(COMPACTED, new SourceLeader(true, true, FetchMode.BRAID_COMMITTED, removesMarkers), stored(1));
+    @CsvSource({"BRAID_COMMITTED, 11, MARKER_MISSING", "BRAID_COMMITTED, 8, NONE", "KAFKA, 11, NONE"})
+    void laterAbortCannotHideATransactionThatLostItsCommitMarker(FetchMode mode, long abortedFrom, CopyFault fault) {
+        start(COMPACTED, new SourceLeader(true, true, mode), stored(1));
         ByteBuffer log = join(data(1, 11), abort(1, 12));
 
         CopyPosition after = commit(fetcher.onFetched(
@@ -363,7 +362,7 @@ class PartitionFetcherTest {
 
     @Test
     void fetchFromAnOldSourceHasNoLastFetchedEpoch() {
-        start(PLAIN, new SourceLeader(false, false, FetchMode.KAFKA, false), stored(0));
+        start(PLAIN, new SourceLeader(false, false, FetchMode.KAFKA), stored(0));
 
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
     }
