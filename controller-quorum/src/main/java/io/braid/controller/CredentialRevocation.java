@@ -1,16 +1,52 @@
 package io.braid.controller;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.DelegationToken;
 import io.braid.image.MetadataRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Revokes the credentials that a change to a user makes obsolete. The controller decides this, because it orders concurrent changes. */
 public final class CredentialRevocation {
     /** The config resource type of users. Each key is a SCRAM mechanism, and each value a credential. */
     public static final byte USER_RESOURCE = 127;
 
+    /** The config resource type that stores the issue time of the first token that is revoked with its owner. */
+    private static final byte TOKENS_RESOURCE = 124;
+
+    private static final String TOKENS = "tokens";
+    private static final String SINCE = "since.ms";
+
     private CredentialRevocation() {}
+
+    static void onTokenCreated(DelegationToken token, ClusterImage image, List<MetadataRecord> records) {
+        if (predatesRevocation(token, image)) {
+            records.add(new MetadataRecord.ConfigsChanged(
+                    TOKENS_RESOURCE, TOKENS, Configs.of(Map.of(SINCE, Long.toString(token.issueMs())))));
+        }
+    }
+
+    /** Returns the deletions of tokens, followed by that of the stored time if no token remains. */
+    static List<MetadataRecord> withCleanup(List<MetadataRecord> deletions, ClusterImage image) {
+        AtomicInteger tokens = new AtomicInteger();
+        image.delegationTokens().forEach(token -> tokens.incrementAndGet());
+        List<MetadataRecord> records = new ArrayList<>(deletions);
+        if (tokens.get() == deletions.size()
+                && !image.config(TOKENS_RESOURCE, TOKENS).isEmpty()) {
+            records.add(new MetadataRecord.ConfigsChanged(TOKENS_RESOURCE, TOKENS, Configs.of(Map.of())));
+        }
+        return records;
+    }
+
+    /** Returns whether the controller revokes tokens now, but did not when it created this one. */
+    public static boolean predatesRevocation(DelegationToken token, ClusterImage image) {
+        String sinceMs = image.config(TOKENS_RESOURCE, TOKENS).get(SINCE);
+        return image.metadataVersion() >= MetadataVersion.CREDENTIAL_REVOCATION
+                && (sinceMs == null || token.issueMs() < Long.parseLong(sinceMs));
+    }
 
     /**
      * Removes the mechanisms that a replacement omits, because they may have the old password. Adding a mechanism removes

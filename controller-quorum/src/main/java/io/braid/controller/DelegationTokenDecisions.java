@@ -36,6 +36,7 @@ final class DelegationTokenDecisions {
                             + "; expire unused tokens or raise the limit");
         }
         records.add(new MetadataRecord.DelegationTokenChanged(token));
+        CredentialRevocation.onTokenCreated(token, image, records);
         return new Decision(records, CommandResult.done(0));
     }
 
@@ -60,7 +61,7 @@ final class DelegationTokenDecisions {
                 .filter(token -> token.expiryMs() <= command.maxExpiryMs())
                 .<MetadataRecord>map(token -> new MetadataRecord.DelegationTokenDeleted(token.id()))
                 .toList();
-        return new Decision(records, CommandResult.done(records.size()));
+        return new Decision(CredentialRevocation.withCleanup(records, image), CommandResult.done(records.size()));
     }
 
     private static Decision failed(Errors error, String message) {

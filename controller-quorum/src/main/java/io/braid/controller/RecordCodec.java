@@ -133,8 +133,10 @@ import java.util.List;
  * 110   Share group subscriptions (level 15). The name is BUCKET GROUP, where the bucket is the topic name's
  *         String.hashCode modulo 32. Each key is a topic name, and its value lists TOPIC_ID:PARTITIONS or missing, as
  *         brokers saw it at the time
+ * 124   The name is tokens, and since.ms is the earliest issue time of a delegation token created at level 16
  * 125   The secret and salt formats from which brokers derive credentials for unknown users (DecoyCredentials)
- * 126   For each user, the mechanism that was set last, if it is SCRAM-SHA-512
+ * 126   For each user, the mechanism that was set last, if it is SCRAM-SHA-512. After release 0.4.0, also each
+ *         mechanism with the String.hashCode of its credential, in hexadecimal
  * 127   Users (level 7), with SCRAM mechanisms as keys
  * </pre>
  */

@@ -2,6 +2,7 @@ package io.braid.broker.metrics;
 
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.authentication.DeletedTokenOwners;
+import io.braid.broker.authentication.ScramUsers;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.PeerSecurity;
 import io.braid.broker.operator.Alert;
@@ -27,6 +28,8 @@ public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image, Long
         if (config.node().isBroker()) {
             action.accept("dead_letters", () -> groupsWithoutOwner().size());
             action.accept("link_credentials", () -> unencryptedLinks().count());
+            action.accept("old_passwords", () -> ScramUsers.withUnverifiedPasswords(image.get())
+                    .size());
             action.accept("delegation_tokens", () -> deletedTokenOwners().size());
         }
     }
@@ -57,8 +60,15 @@ public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image, Long
         issues.addAll(SimilarIssues.first(deletedTokenOwners().stream()
                 .map(user -> Alert.SECURITY_GAP.issue(
                         "user " + user,
-                        "the user no longer exists, but its delegation tokens are still valid",
-                        "finish any upgrade, then create the user and delete it again"))
+                        "the user may have been deleted, but its delegation tokens are still valid",
+                        "expire the tokens, or finish any upgrade, then create the user and delete it again"))
+                .toList()));
+        issues.addAll(SimilarIssues.first(ScramUsers.withUnverifiedPasswords(image.get()).stream()
+                .sorted()
+                .map(user -> Alert.SECURITY_GAP.issue(
+                        "user " + user,
+                        "a release up to 0.4.0 may have kept a replaced password for one of the user's two SCRAM mechanisms",
+                        "finish any upgrade, then set the current password again with braid users set"))
                 .toList()));
         return issues;
     }

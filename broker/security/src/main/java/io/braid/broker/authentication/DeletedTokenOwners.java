@@ -6,6 +6,7 @@ import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.SslKeys;
+import io.braid.controller.CredentialRevocation;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.SortedSet;
@@ -14,25 +15,31 @@ import java.util.regex.Pattern;
 
 /**
  * Finds deleted users whose delegation tokens are still valid. A deletion leaves no trace in the metadata, but a user
- * that requested its own token could authenticate at that time. Other owners may never have had credentials. Stateless.
+ * that requested its own token could authenticate at that time. Other owners may never have had credentials, so they are
+ * suspects only if their token is older than {@link CredentialRevocation}. Stateless.
  */
 public final class DeletedTokenOwners {
     private DeletedTokenOwners() {}
 
-    /** Returns the users that have requested a valid token for themselves, and that no listener can otherwise authenticate. */
+    /** Returns the owners of valid tokens that were deleted, or may have been. */
     public static SortedSet<String> find(ConfigValues config, ClusterImage image, long nowMs) {
         SortedSet<String> owners = new TreeSet<>();
         if (config.get(DelegationTokenKeys.SECRET).isEmpty()) {
             return owners;
         }
+        SortedSet<String> suspects = new TreeSet<>();
         image.delegationTokens().forEach(token -> {
-            if (!token.isExpired(nowMs)
-                    && token.owner().equals(token.requester())
-                    && !ScramUsers.exists(image, token.owner())) {
+            if (token.isExpired(nowMs) || ScramUsers.exists(image, token.owner())) {
+                return;
+            }
+            if (CredentialRevocation.predatesRevocation(token, image)) {
+                suspects.add(token.owner());
+            } else if (token.owner().equals(token.requester())) {
                 owners.add(token.owner());
             }
         });
         owners.removeIf(owner -> mayHaveOtherLogin(config, owner));
+        owners.addAll(suspects);
         return owners;
     }
 

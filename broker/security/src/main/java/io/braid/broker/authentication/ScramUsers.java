@@ -32,7 +32,8 @@ public final class ScramUsers {
 
     /**
      * The resource type that records a user's most recently set mechanism, unless that is SCRAM-SHA-256. It is a
-     * separate resource because older brokers would list a user that has only this key.
+     * separate resource because older brokers would list a user that has only this key. It also has a fingerprint of each
+     * credential that was set after release 0.4.0, under the name of its mechanism.
      */
     static final byte LATEST_RESOURCE = 126;
 
@@ -107,11 +108,50 @@ public final class ScramUsers {
             credentials.forEach(
                     (mechanism, credential) -> credential.ifPresent(set -> added.add(Map.entry(mechanism, set))));
         });
-        users.forEach((user, credentials) -> latestAfter(credentials)
-                .ifPresent(
-                        operation -> changes.add(new ConfigChange(LATEST_RESOURCE, user, false, List.of(operation)))));
+        users.forEach((user, credentials) -> {
+            List<Operation> notes = fingerprints(image, user, credentials);
+            latestAfter(credentials).ifPresent(notes::add);
+            changes.add(new ConfigChange(LATEST_RESOURCE, user, false, notes));
+        });
         DecoyCredentials.imitate(runtime, image, added).ifPresent(changes::add);
         return new Command.AlterConfigs(changes, false);
+    }
+
+    /** Returns the users with both mechanisms, of which a release up to 0.4.0 may have replaced only one. */
+    public static List<String> withUnverifiedPasswords(ClusterImage image) {
+        List<String> users = new ArrayList<>();
+        image.forEachConfig(user -> {
+            if (user.type() == RESOURCE && user.configs().size() > 1) {
+                Map<String, String> notes = image.config(LATEST_RESOURCE, user.name());
+                if (user.configs().entrySet().stream()
+                        .anyMatch(one -> !fingerprint(one.getValue()).equals(notes.get(one.getKey())))) {
+                    users.add(user.name());
+                }
+            }
+        });
+        return users;
+    }
+
+    private static List<Operation> fingerprints(
+            ClusterImage image, String user, Map<ScramMechanism, Optional<ScramCredential>> changes) {
+        List<Operation> operations = new ArrayList<>();
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            String key = mechanism.mechanismName();
+            if (changes.containsKey(mechanism)) {
+                operations.add(changes.get(mechanism)
+                        .map(set -> Operation.set(key, fingerprint(ScramCredentialUtils.credentialToString(set))))
+                        .orElse(Operation.delete(key)));
+            } else if (image.config(LATEST_RESOURCE, user).containsKey(key)
+                    && credential(image, user, mechanism).isEmpty()) {
+                operations.add(Operation.delete(key)); // The credential was revoked.
+            }
+        }
+        return operations;
+    }
+
+    /** Unlike a flag, a fingerprint reveals a later change by an old broker during a rolling upgrade. */
+    private static String fingerprint(String credential) {
+        return Integer.toHexString(credential.hashCode());
     }
 
     /** Deletes the mechanisms that a replacement omits, while the controller does not apply {@link CredentialRevocation}. */

@@ -9,6 +9,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.ConfigChange;
 import io.braid.controller.LocalController;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -39,6 +40,42 @@ class OldClusterRevocationTest implements MetadataSource {
         controller.apply(new Command.CreateCluster("old", MetadataVersion.DELEGATION_TOKENS));
         set(SCRAM_SHA_256, 1);
         createToken("ann", "ann", 9);
+    }
+
+    @Test
+    void secondPasswordFromAnOldBrokerIsReportedUntilItIsSetAgain() {
+        set(SCRAM_SHA_512, 1);
+        assertThat(ScramUsers.withUnverifiedPasswords(image())).isEmpty();
+
+        var replace = ConfigChange.Operation.set(
+                "SCRAM-SHA-512", "salt=AA==,stored_key=AA==,server_key=AA==,iterations=4096");
+        controller.apply(new Command.AlterConfigs(
+                List.of(new ConfigChange(ScramUsers.RESOURCE, "ann", false, List.of(replace))), false));
+        assertThat(ScramUsers.withUnverifiedPasswords(image())).containsExactly("ann");
+
+        set(SCRAM_SHA_512, 2);
+        set(SCRAM_SHA_256, 2);
+        assertThat(ScramUsers.withUnverifiedPasswords(image())).isEmpty();
+
+        set(SCRAM_SHA_512, 3);
+        delete(SCRAM_SHA_512);
+        assertThat(image().config(ScramUsers.LATEST_RESOURCE, "ann")).isEmpty();
+    }
+
+    @Test
+    void ownersWithoutAPasswordAreSuspectsOnlyForTokensFromBeforeTheUpgrade() throws Exception {
+        Map<String, String> kerberos = Map.of("sasl.enabled.mechanisms", "GSSAPI");
+        createToken("bob", "ann", 9);
+        controller.apply(new Command.RaiseMetadataVersion(MetadataVersion.CREDENTIAL_REVOCATION));
+        assertThat(owners("SASL_PLAINTEXT", kerberos)).containsExactly("bob");
+
+        controller.apply(
+                new Command.CreateDelegationToken(new DelegationToken("new", "eve", "eve", List.of(), 3, 9, 9), 1));
+        assertThat(image().config((byte) 124, "tokens")).isEqualTo(Map.of("since.ms", "3"));
+        assertThat(owners("SASL_PLAINTEXT", kerberos)).containsExactly("bob");
+
+        controller.apply(new Command.SetDelegationTokenExpiry("bob", 4, 4));
+        assertThat(owners("SASL_PLAINTEXT", kerberos)).isEmpty();
     }
 
     @Test
