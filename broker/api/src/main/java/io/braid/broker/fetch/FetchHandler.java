@@ -8,6 +8,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
@@ -80,7 +81,7 @@ public final class FetchHandler implements ApiHandler {
                 shardId -> shards.confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS),
                 new TopicNames(),
                 new SkippedRecords(metadata.runtime()),
-                "",
+                new ReaderTrails.Reader(""),
                 new ReplicaSelector(brokerId, rackAware),
                 readers,
                 PooledByteBufAllocator.DEFAULT,

@@ -1,6 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
@@ -19,7 +20,7 @@ import java.util.function.IntFunction;
  * @param hasLiveSession false while the controllers are unreachable, and may have elected other leaders
  * @param confirmLeader returns whether no other broker has replaced this one as the leader of a shard
  * @param names the topic name cache for view readers
- * @param application the name under which the records that a connection misses are reported
+ * @param consumer the identity under which the records that a connection misses are reported
  * @param readers runs reads that may block on disk
  * @param waiting the number of rounds that are waiting for data, for metrics
  */
@@ -30,7 +31,7 @@ record FetchService(
         IntFunction<CompletableFuture<Boolean>> confirmLeader,
         TopicNames names,
         SkippedRecords skipped,
-        String application,
+        ReaderTrails.Reader consumer,
         ReplicaSelector selector,
         Executor readers,
         ByteBufAllocator allocator,
@@ -46,7 +47,7 @@ record FetchService(
                 confirmLeader,
                 names,
                 skipped,
-                SkippedRecords.applicationOf(clientId),
+                new ReaderTrails.Reader(SkippedRecords.applicationOf(clientId)),
                 selector,
                 readers,
                 allocator,

@@ -35,7 +35,7 @@ interface FetchSource {
                                 service.names(),
                                 new ViewImage(topic),
                                 committed)
-                        .reportingTo(service.skipped(), service.application()));
+                        .reportingTo(service.skipped(), service.consumer()));
     }
 
     /** Returns whether the broker may redirect the client to a follower in its rack (KIP-392). */

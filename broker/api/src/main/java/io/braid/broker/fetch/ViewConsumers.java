@@ -13,6 +13,7 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * Reports the clients that miss the first records of a partition that was added to their view, as a consumer without a
  * group does. A fetch does not name its group, so the check applies to each
- * {@linkplain SkippedRecords#applicationOf application}.
+ * {@linkplain SkippedRecords#applicationOf application}. If several consumers share that name, and not all are group
+ * members, the fetch of one proves nothing about the others, so they are reported as unverified.
  *
  * <p>The partition's leader records the first offset of every application from the start, because it learns only later
  * which applications were already reading the view. A check that cannot finish is reported as unverified. The metadata
@@ -75,6 +77,8 @@ final class ViewConsumers {
         boolean expected;
 
         boolean settled;
+        /** Whether the name has been reported as shared. */
+        boolean shared;
 
         boolean isPending() {
             return expected && !settled;
@@ -195,6 +199,17 @@ final class ViewConsumers {
         return readers;
     }
 
+    /** Counts each application's connections that read a view from this broker. */
+    Map<String, Integer> connectionsOf(Uuid view) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (Connection connection : connections) {
+            if (connection.views.containsKey(view)) {
+                counts.merge(connection.application, 1, Integer::sum);
+            }
+        }
+        return counts;
+    }
+
     /** Returns the command that updates the stored checks, and reports the checks that an earlier leader has left unfinished. */
     synchronized Optional<Command> toStore() {
         ClusterImage image = applied;
@@ -289,6 +304,9 @@ final class ViewConsumers {
                 watch.reader(member).settled = true;
             }
         }
+        if (found.complete()) {
+            reportSharedNames(watch, found);
+        }
         Map<String, Long> suspects = new HashMap<>();
         if (found.complete() && watch.interrupted) {
             watch.readers.forEach((application, reader) -> {
@@ -312,6 +330,19 @@ final class ViewConsumers {
             }
         }
         return suspects;
+    }
+
+    private void reportSharedNames(Watch watch, ViewReadersResponse found) {
+        watch.readers.forEach((application, reader) -> {
+            int consumers = found.connections().getOrDefault(application, 0);
+            if (reader.expected
+                    && !reader.shared
+                    && consumers > 1
+                    && consumers > Collections.frequency(found.members(), application)) {
+                reader.shared = true;
+                reportUnverified(watch.view, watch.partition.index, "reason=shared_client_id client_id=" + application);
+            }
+        });
     }
 
     private void check(Watch watch, String application, long firstOffset) {

@@ -66,15 +66,14 @@ public final class ViewReaders implements Component {
 
     private CompletableFuture<ViewReadersResponse> local(ViewReadersRequest request) {
         Map<String, Integer> readers = consumers.readersOf(request.viewId());
+        Map<String, Integer> connections = consumers.connectionsOf(request.viewId());
         return groups.subscribedClients(request.viewId(), request.name())
                 .thenApply(clients -> new ViewReadersResponse(
                         true,
                         readers,
-                        clients.stream()
-                                .map(SkippedRecords::applicationOf)
-                                .distinct()
-                                .toList()))
-                .exceptionally(failure -> new ViewReadersResponse(false, readers, List.of()));
+                        clients.stream().map(SkippedRecords::applicationOf).toList(),
+                        connections))
+                .exceptionally(failure -> new ViewReadersResponse(false, readers, List.of(), connections));
     }
 
     private CompletableFuture<ViewReadersResponse> collect(TopicImage view) {
@@ -89,7 +88,8 @@ public final class ViewReaders implements Component {
                 all = all.thenCombine(
                         peers.send(broker.id(), ReplicationApis.VIEW_READERS, request, TIMEOUT)
                                 .thenApply(ViewReadersResponse.class::cast)
-                                .exceptionally(failure -> new ViewReadersResponse(false, Map.of(), List.of())),
+                                .exceptionally(
+                                        failure -> new ViewReadersResponse(false, Map.of(), List.of(), Map.of())),
                         ViewReaders::merge);
             }
         }
@@ -99,11 +99,12 @@ public final class ViewReaders implements Component {
     private static ViewReadersResponse merge(ViewReadersResponse a, ViewReadersResponse b) {
         Map<String, Integer> readers = new HashMap<>(a.readers());
         b.readers().forEach((application, partitions) -> readers.merge(application, partitions, Math::min));
+        Map<String, Integer> connections = new HashMap<>(a.connections());
+        b.connections().forEach((application, count) -> connections.merge(application, count, Math::max));
         return new ViewReadersResponse(
                 a.complete() && b.complete(),
                 readers,
-                Stream.concat(a.members().stream(), b.members().stream())
-                        .distinct()
-                        .toList());
+                Stream.concat(a.members().stream(), b.members().stream()).toList(),
+                connections);
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
@@ -49,7 +50,7 @@ final class ScanConnection {
     private boolean serving;
 
     /** Null before the first request. */
-    private String application;
+    private ReaderTrails.Reader reader;
 
     ScanConnection(
             ScanService service, ConnectionState state, Function<TopicImage, MovedSet> moved, PatternRoutes patterns) {
@@ -61,8 +62,8 @@ final class ScanConnection {
         this.budget = service.budget().forConnection(user);
     }
 
-    String application() {
-        return application;
+    ReaderTrails.Reader reader() {
+        return reader;
     }
 
     ScanSignal signal() {
@@ -109,8 +110,8 @@ final class ScanConnection {
     }
 
     void add(RequestContext request) {
-        if (application == null) {
-            application = SkippedRecords.applicationOf(request.clientId());
+        if (reader == null) {
+            reader = new ReaderTrails.Reader(SkippedRecords.applicationOf(request.clientId()));
         }
         queued.add(request);
         serve();

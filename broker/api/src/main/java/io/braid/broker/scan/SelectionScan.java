@@ -4,6 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.LogOrderReader;
@@ -28,7 +29,9 @@ final class SelectionScan {
     private MovedSet moved = MovedSet.NONE;
     private long movedDigest;
     private String name = "";
-    private String application = "";
+
+    /** Null before the first check. */
+    private ReaderTrails.Reader reader;
 
     /** Null unless the request selects a pattern. */
     private PatternSelector pattern;
@@ -42,7 +45,7 @@ final class SelectionScan {
     /** Applies an image. An error is final, and drops the cursors. */
     void check(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
         if (error == Errors.NONE) {
-            application = connection.application();
+            reader = connection.reader();
             error = request.pattern().isEmpty()
                     ? checkTopic(service, connection, caller, image)
                     : checkPattern(service, connection, caller, image);
@@ -91,8 +94,8 @@ final class SelectionScan {
         return pattern == null ? ranges : pattern;
     }
 
-    String application() {
-        return application;
+    ReaderTrails.Reader reader() {
+        return reader;
     }
 
     int expiryKey() {

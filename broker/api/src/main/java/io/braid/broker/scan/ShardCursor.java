@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
@@ -86,22 +87,24 @@ final class ShardCursor {
             return;
         }
         long next = scan.next().offset();
-        overtaken = scan.committed()
+        ReaderTrails.Loss loss = scan.committed()
                 .log()
                 .marks()
                 .trails()
                 .onRead(
-                        selection.application(),
+                        selection.reader(),
                         selection.expiryKey(),
                         scan.expiryStamp(),
-                        chosen ? 0 : position.offset(),
+                        chosen || position.offset() == 0 ? ReaderTrails.NEW : position.offset(),
                         next,
                         next,
                         nowNs);
-        if (overtaken) {
-            skipped.report(
-                    SkippedRecords.Cause.RETENTION,
-                    selection.logField() + " shard=" + watch.shardId() + " client_id=" + selection.application());
+        overtaken = loss == ReaderTrails.Loss.CERTAIN;
+        if (loss != ReaderTrails.Loss.NONE) {
+            skipped.reportOvertaken(
+                    loss,
+                    selection.logField() + " shard=" + watch.shardId() + " client_id="
+                            + selection.reader().application());
         }
     }
 

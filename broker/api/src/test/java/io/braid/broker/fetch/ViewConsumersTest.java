@@ -13,6 +13,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -120,6 +121,20 @@ class ViewConsumersTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, 1", "1, 1", "2, 0"})
+    void consumersThatShareAClientIdAreUnverifiedUnlessAllAreMembers(int members, int reports) {
+        connect("rdkafka");
+        connect("rdkafka");
+        fetchAdded("rdkafka", 0);
+        String[] names = Collections.nCopies(members, "rdkafka").toArray(String[]::new);
+
+        poll(0, true, names);
+        poll(ViewConsumers.GRACE_MS, true, names);
+
+        assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isEqualTo(reports);
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, 1", "false, 0"})
     void restartedLeaderReportsAnUnfinishedCheck(boolean unfinished, int reports) {
         LocalController controller = controllerWith(2);
@@ -166,8 +181,8 @@ class ViewConsumersTest {
     /** Returns the number of reports so far. */
     private long poll(long afterMs, boolean complete, String... members) {
         nowMs += afterMs;
-        consumers.poll(view -> CompletableFuture.completedFuture(
-                new ViewReadersResponse(complete, peer.readersOf(view.id()), List.of(members))));
+        consumers.poll(view -> CompletableFuture.completedFuture(new ViewReadersResponse(
+                complete, peer.readersOf(view.id()), List.of(members), peer.connectionsOf(view.id()))));
         return skipped.count(SkippedRecords.Cause.ADDED_PARTITIONS);
     }
 

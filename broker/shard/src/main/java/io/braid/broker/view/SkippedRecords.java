@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -76,6 +77,15 @@ public final class SkippedRecords {
         }
         if (logged.size() < MAX_LINES_PER_MINUTE && logged.add(cause + fields)) {
             LOG.warn("event=records_skipped cause={} {}", cause.label(), fields.replaceAll("\\p{Cntrl}", "?"));
+        }
+    }
+
+    /** Reports a read that has, or may have, passed deleted records. */
+    public void reportOvertaken(ReaderTrails.Loss loss, String fields) {
+        if (loss == ReaderTrails.Loss.CERTAIN) {
+            report(Cause.RETENTION, fields);
+        } else {
+            report(Cause.UNVERIFIED, fields + " reason=may_have_skipped_deleted_records");
         }
     }
 

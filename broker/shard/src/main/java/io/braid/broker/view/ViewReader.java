@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import io.braid.broker.config.ViewRecords;
 import io.braid.broker.shard.ExpiryKeys;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
@@ -44,7 +45,7 @@ public final class ViewReader {
     /** Null unless this reader serves a consumer. */
     private SkippedRecords skipped;
 
-    private String application;
+    private ReaderTrails.Reader consumer;
 
     private LogOrderReader log = new LogOrderReader();
 
@@ -86,8 +87,8 @@ public final class ViewReader {
     }
 
     /** Makes this reader report the records that its consumer misses. */
-    public ViewReader reportingTo(SkippedRecords reports, String consumer) {
-        application = consumer;
+    public ViewReader reportingTo(SkippedRecords reports, ReaderTrails.Reader reader) {
+        consumer = reader;
         skipped = reports;
         return this;
     }
@@ -228,14 +229,15 @@ public final class ViewReader {
     }
 
     private void checkExpiry(SharedLogSnapshot sharedLog, long expiryStamp, long first, long next) {
-        if (sharedLog
+        ReaderTrails.Loss loss = sharedLog
                 .marks()
                 .trails()
-                .onRead(application, expiryKey, expiryStamp, fromOffset, Math.min(first, next), next, nowNs())) {
-            skipped.report(
-                    SkippedRecords.Cause.RETENTION,
+                .onRead(consumer, expiryKey, expiryStamp, fromOffset, Math.min(first, next), next, nowNs());
+        if (loss != ReaderTrails.Loss.NONE) {
+            skipped.reportOvertaken(
+                    loss,
                     "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset + " client_id="
-                            + application);
+                            + consumer.application());
         }
     }
 

@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
@@ -181,7 +182,7 @@ class MovedPartitionViewTest {
                         names,
                         new ViewImage(view),
                         false)
-                .reportingTo(skipped, "reader")
+                .reportingTo(skipped, new ReaderTrails.Reader("reader"))
                 .at(new SharedLogSnapshot(
                         0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
     }

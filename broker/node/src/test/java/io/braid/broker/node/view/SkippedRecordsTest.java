@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -95,6 +96,7 @@ class SkippedRecordsTest {
         assertThat(read("short", cursor("short", "earliest&limit=1")).get("records"))
                 .hasSize(2);
         assertThat(reports("retention")).isZero();
+        assertThat(reports("unverified")).isZero();
 
         assertThat(read("short", behind).get("records")).hasSize(3);
         assertThat(reports("retention")).isOne();
@@ -210,6 +212,39 @@ class SkippedRecordsTest {
 
         assertThat(read("cut", behind).get("records")).hasSize(1);
         assertThat(reports("retention")).isEqualTo(before + 1);
+    }
+
+    @Test
+    void groupsAreReportedAtOffsetZeroAndDespiteASharedClientId() throws Exception {
+        create("same.a", 1);
+        create("same.kept", 1);
+        createView("same");
+        write("same.kept", "same.kept", "same.a", "same.kept", "same.kept");
+        TopicPartition view = new TopicPartition("same", 0);
+        JsonNode records = read("same", "earliest").get("records");
+        expire("same.a");
+        long before = reports("unverified");
+
+        consume(view, 0);
+        assertThat(reports("unverified")).isEqualTo(before + 1);
+        consume(view, -1);
+        consume(view, records.get(4).get("offset").asLong());
+        assertThat(reports("unverified")).as("new and current groups").isEqualTo(before + 1);
+        consume(view, records.get(1).get("offset").asLong());
+        assertThat(reports("unverified")).isEqualTo(before + 2);
+    }
+
+    /** Reads as a group that has committed an offset, or none if it is negative. */
+    private void consume(TopicPartition view, long committed) throws Exception {
+        try (var consumer =
+                node.consumer("client.id", "rdkafka", "group.id", "at" + committed, "auto.offset.reset", "earliest")) {
+            if (committed >= 0) {
+                consumer.commitSync(Map.of(view, new OffsetAndMetadata(committed)));
+            }
+            consumer.assign(List.of(view));
+            Waits.await("the group reads")
+                    .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
+        }
     }
 
     private static ScanFetchResponse.Result scanPattern(RawScanner scanner, ShardPosition from, String regex) {
