@@ -93,7 +93,7 @@ final class JsonCodec implements Codec {
         try (JsonGenerator out = FACTORY.createGenerator(compact)) {
             copy(json, out);
         }
-        byte[] payload = compact.toString().getBytes(StandardCharsets.UTF_8);
+        byte[] payload = Surrogates.escape(compact.toString()).getBytes(StandardCharsets.UTF_8);
         SchemaLimits.checkEncodedSize(payload.length);
         return payload;
     }

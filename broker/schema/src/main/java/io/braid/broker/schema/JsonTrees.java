@@ -78,12 +78,14 @@ final class JsonTrees {
     static JsonNode withSignedZeros(String text, boolean allowDuplicateKeys) throws IOException {
         ObjectReader reader =
                 allowDuplicateKeys ? PAYLOADS.without(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY) : PAYLOADS;
-        return read(reader, "the payload", new JsonParserDelegate(reader.createParser(text)) {
+        JsonNode tree = read(reader, "the payload", new JsonParserDelegate(reader.createParser(text)) {
             @Override
             public boolean isNaN() throws IOException { // Jackson's test for numbers that a BigDecimal cannot hold
                 return getText().startsWith("-0") && new BigDecimal(getText()).signum() == 0;
             }
         });
+        Surrogates.reject(tree);
+        return tree;
     }
 
     /** Compares two schemas, ignoring the order of keys and the spelling of numbers. */

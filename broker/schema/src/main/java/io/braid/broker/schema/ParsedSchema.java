@@ -1,7 +1,5 @@
 package io.braid.broker.schema;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -125,8 +123,7 @@ public final class ParsedSchema {
             try (JsonGenerator out = JsonCodec.FACTORY.createGenerator(json)) {
                 codec.write(data, out);
             }
-            // Replaces unpaired surrogates, which JSON can escape but UTF-8 cannot encode.
-            return new String(json.toString().getBytes(UTF_8), UTF_8);
+            return Surrogates.escape(json.toString());
         });
     }
 }

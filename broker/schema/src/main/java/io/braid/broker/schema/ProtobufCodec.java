@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 /** A Protobuf schema. Its JSON is the standard mapping, with the field names of the schema and with default values. */
 final class ProtobufCodec implements Codec {
     private static final String ROOT_NAME = "schema";
+    /** Marks JSON that lacks a part of its record. */
+    private static final String INCOMPLETE = "@incomplete";
     /** The lowest tag of a field. As a count of message indexes, it would mean four levels of nesting. */
     private static final int MIN_TAG = 8;
 
@@ -137,6 +139,11 @@ final class ProtobufCodec implements Codec {
         JsonNode tree = JsonTrees.withSignedZeros(json, true);
         Descriptor type = messageType.isPresent() ? named(messageType.get()) : choose(root.getMessageTypes(), 0);
         if (tree instanceof ObjectNode object && !ProtobufJson.isWellKnown(type)) {
+            if (object.has(INCOMPLETE) && mapping().field(type, INCOMPLETE).isEmpty()) {
+                throw new SchemaException(
+                        "the JSON omits undeclared fields or extensions of the original record; copy the record without decoding it, or remove \""
+                                + INCOMPLETE + "\" to drop them");
+            }
             if (object.has(ProtobufJson.TYPE)
                     && mapping().field(type, ProtobufJson.TYPE).isEmpty()) {
                 type = named(object.remove(ProtobufJson.TYPE).asText());
@@ -204,6 +211,12 @@ final class ProtobufCodec implements Codec {
         if (resemblesAnotherType(message)) {
             json = "{\"" + ProtobufJson.TYPE + "\":\"" + type.getFullName() + (json.equals("{}") ? "\"" : "\",")
                     + json.substring(1);
+        }
+        if (mapping().hasUnknownFields(message)) {
+            if (ProtobufJson.isWellKnown(type)) { // its JSON may have no room for the marker
+                throw new SchemaException("the record has fields that " + type.getFullName() + " does not declare");
+            }
+            json = json.substring(0, json.length() - 1) + (json.equals("{}") ? "\"" : ",\"") + INCOMPLETE + "\":true}";
         }
         JsonCodec.copy(json, out); // removes the printer's HTML escapes
     }

@@ -70,6 +70,26 @@ final class ProtobufJson {
         return json.toString().replace("{\"@type\":\"" + PLACEHOLDER_URL + "\",\"url\":", "{\"@type\":");
     }
 
+    /** Returns whether a message has, at any depth, data that JSON omits: extensions, or undeclared fields or enum values. */
+    boolean hasUnknownFields(Message message) throws IOException {
+        if (!message.getUnknownFields().asMap().isEmpty()) {
+            return true;
+        }
+        if (message.getDescriptorForType().getFullName().equals(ANY)) {
+            Any any = Any.parseFrom(message.toByteString());
+            Descriptor type = find(types, any.getTypeUrl());
+            return type != null && hasUnknownFields(read(type, any.getValue()));
+        }
+        for (Object field : message.getAllFields().values()) {
+            for (Object value : field instanceof List<?> list ? list : List.of(field)) {
+                if (value instanceof Message child && hasUnknownFields(child)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Parses a tree from {@link JsonTrees#withSignedZeros}, and modifies it. */
     Message parse(JsonNode json, Descriptor type) throws IOException {
         DynamicMessage.Builder builder = DynamicMessage.newBuilder(type);

@@ -104,6 +104,42 @@ class RoundTripTest {
                 .isEqualTo(json);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "001801", // an undeclared field
+        "00a00601", // an extension
+        "000a021801", // in a nested message
+        "0012090a03782f4d12021801" // in an Any
+    })
+    void jsonThatOmitsFieldsIsMarkedAndCannotBeEncoded(String hex) throws IOException {
+        ParsedSchema schema = SchemaFormat.PROTOBUF.parse(
+                """
+                syntax = 'proto2'; import 'google/protobuf/any.proto';
+                message M { optional M child = 1; optional google.protobuf.Any any = 2; extensions 100; }
+                extend M { optional int32 extra = 100; }""",
+                Map.of());
+        String json = decode(schema, HexFormat.of().parseHex(hex));
+
+        assertThat(json).endsWith("\"@incomplete\":true}");
+        assertThatThrownBy(() -> schema.encode(json, Optional.empty()))
+                .hasMessageContaining("omits undeclared fields or extensions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"k,a\\ud83d", "\\ude00\\ud83d,v"})
+    void unpairedSurrogatesArePreservedInJsonAndRejectedInBinaryFormats(String key, String value) throws IOException {
+        String json = "{\"m\":{\"" + key + "\":\"" + value + "\"}}";
+
+        roundTrip(SchemaFormat.JSON.parse("{}", Map.of()), json.getBytes(UTF_8));
+        for (ParsedSchema schema : List.of(
+                SchemaFormat.AVRO.parse(
+                        "{\"type\":\"map\",\"values\":{\"type\":\"map\",\"values\":\"string\"}}", Map.of()),
+                SchemaFormat.PROTOBUF.parse("syntax = 'proto3'; message M { map<string, string> m = 1; }", Map.of()))) {
+            assertThatThrownBy(() -> schema.encode(json, Optional.empty()))
+                    .hasMessageContaining("unpaired surrogate \\ud");
+        }
+    }
+
     @Test
     void recordWithoutAMessageIndexIsDecodedAsTheFirstMessage() throws IOException {
         ParsedSchema schema = SchemaFormat.PROTOBUF.parse(EVENTS, Map.of());
