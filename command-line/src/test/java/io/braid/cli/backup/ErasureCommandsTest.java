@@ -158,6 +158,8 @@ class ErasureCommandsTest {
             awaitReceipt(east, ofKey, "replicas: complete", "may be paused");
             braid(west, "mirror resume east");
             awaitReceipt(east, ofTopic, "unless you cancel it there");
+            assertThat(braid(west, "mirror verify east --topic orders --from " + east.bootstrap()))
+                    .contains("compacted-records=1");
             braid(west, "erasures --cancel " + ofTopic);
             awaitReceipt(east, ofTopic, "canceled there");
             assertThat(read(west, "user.1", 0)).containsValue(SECRET);

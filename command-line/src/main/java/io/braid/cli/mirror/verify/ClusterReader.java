@@ -2,6 +2,9 @@ package io.braid.cli.mirror.verify;
 
 import io.braid.broker.operations.ConfigQuery;
 import io.braid.broker.operations.RequestSender;
+import io.braid.broker.operator.ErasuresResponse;
+import io.braid.broker.operator.ListErasuresRequest;
+import io.braid.broker.operator.OperatorApis;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
@@ -9,9 +12,12 @@ import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Bounds;
+import io.braid.cli.operator.OperatorClient;
 import io.braid.client.ClusterClient;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
+import io.braid.image.Erasure;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +35,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -48,6 +55,7 @@ final class ClusterReader implements AutoCloseable {
     private static final Duration RETRY_TIME = Duration.ofSeconds(45);
 
     private static final long RETRY_DELAY_MS = 100;
+    private static final int RECEIPTS_PER_PAGE = 1000;
 
     /** The time after which a topic without a route is checked for existence. */
     private static final long ROUTE_WAIT_MS = 250;
@@ -82,12 +90,14 @@ final class ClusterReader implements AutoCloseable {
     }
 
     private final String name;
+    private final ClientOptions options;
     private final ClusterClient cluster;
     private final Map<String, Boolean> compacted = new ConcurrentHashMap<>();
 
     /** @param name the cluster's name in messages */
     ClusterReader(String name, ClientOptions options) {
         this.name = name;
+        this.options = options;
         cluster = ClusterClient.open(
                 options.config(REQUEST_TIMEOUT).autoCreateTopics(false).build());
     }
@@ -234,6 +244,34 @@ final class ClusterReader implements AutoCloseable {
                     })));
         } catch (KafkaException e) {
             throw named(e);
+        }
+    }
+
+    /** Returns the erasures that the user may see. Kafka and older releases have none. */
+    List<Erasure.Request> erasures() {
+        try {
+            boolean supported = PageClient.await(cluster.ask(
+                    "its API versions",
+                    link -> CompletableFuture.completedFuture(link.versions().speaks(OperatorApis.LIST_ERASURES))));
+            return supported ? listErasures() : List.of();
+        } catch (IOException | KafkaException e) {
+            throw new KafkaException(name + ": cannot list the erasures: " + Failure.oneLine(e));
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
+    private List<Erasure.Request> listErasures() throws IOException, InterruptedException {
+        try (OperatorClient client = OperatorClient.connect(options.brokers(), REQUEST_TIMEOUT, options.security())) {
+            List<Erasure.Request> erasures = new ArrayList<>();
+            String after = "";
+            do {
+                ErasuresResponse page =
+                        client.send(new ListErasuresRequest("", after, RECEIPTS_PER_PAGE), ErasuresResponse.class);
+                page.receipts().forEach(receipt -> erasures.add(receipt.request()));
+                after = page.next();
+            } while (!after.isEmpty());
+            return erasures;
         }
     }
 

@@ -30,6 +30,7 @@ final class PartitionComparison {
     private final TopicPartition partition;
     private final PartitionReader source;
     private final PartitionReader copy;
+    private final KnownErasures erasures;
     private final boolean promoted;
     private final int maxKeys;
     private final Totals totals;
@@ -43,12 +44,14 @@ final class PartitionComparison {
             TopicPartition partition,
             PartitionReader source,
             PartitionReader copy,
+            KnownErasures erasures,
             boolean promoted,
             int maxKeys,
             Totals totals) {
         this.partition = partition;
         this.source = source;
         this.copy = copy;
+        this.erasures = erasures;
         this.promoted = promoted;
         this.maxKeys = maxKeys;
         this.totals = totals;
@@ -144,7 +147,7 @@ final class PartitionComparison {
                     counted.records.add(batch.isControlBatch() ? 0 : batch.countOrNull());
                     there.skipBatch();
                     here.skipBatch();
-                } else if (differByErasure(there, here)) {
+                } else if (mayDifferByErasure(there, here)) {
                     Optional<Difference> found = mergeErased(there, here, keys, counted);
                     if (found.isPresent()) {
                         return found;
@@ -173,7 +176,7 @@ final class PartitionComparison {
     }
 
     /** Erasure keeps the header of every batch, and each cluster rewrites its batches at another time. */
-    private boolean differByErasure(RecordCursor there, RecordCursor here) {
+    private boolean mayDifferByErasure(RecordCursor there, RecordCursor here) {
         RecordBatch original = there.wholeBatch();
         RecordBatch copied = here.wholeBatch();
         return original != null
@@ -189,7 +192,7 @@ final class PartitionComparison {
                 && !copy.isCompacted();
     }
 
-    /** Consumes one batch of each side, and compares the records that both still have. */
+    /** Consumes one batch of each side, and requires an erasure for each record that only one has. */
     private Optional<Difference> mergeErased(
             RecordCursor there, RecordCursor here, UnmatchedKeys keys, Totals counted) {
         int originals = there.wholeBatch().countOrNull();
@@ -207,7 +210,11 @@ final class PartitionComparison {
             if (original == copied) {
                 found = mergeRecord(there, here, keys, counted);
             } else {
-                (original < copied ? there : here).skipRecord();
+                RecordCursor side = original < copied ? there : here;
+                if (!erasures.explain(partition.topic(), side.record())) {
+                    return unmatched(side.record().offset(), original < copied);
+                }
+                side.skipRecord();
                 counted.compacted.increment();
             }
             originals -= original <= copied ? 1 : 0;

@@ -7,6 +7,7 @@ import io.braid.cli.console.Failure;
 import io.braid.cli.mirror.verify.ClusterReader.Result;
 import io.braid.cli.mirror.verify.Difference.Kind;
 import io.braid.cli.mirror.verify.PartitionReader.Bounds;
+import io.braid.image.Erasure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -59,6 +61,7 @@ public final class Verification implements AutoCloseable {
 
     private final ClusterReader source;
     private final ClusterReader copy;
+    private final KnownErasures erasures = new KnownErasures(this::listErasures);
     private final Listener listener;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS, Verification::daemon);
     private final int maxKeys = (int) Math.min(1 << 24, Runtime.getRuntime().maxMemory() / 3 / THREADS / KEY_BYTES);
@@ -187,6 +190,7 @@ public final class Verification implements AutoCloseable {
                             partition,
                             source.reader(partition, original),
                             copy.reader(partition, copied),
+                            erasures,
                             promoted.contains(partition.topic()),
                             maxKeys,
                             totals);
@@ -247,6 +251,12 @@ public final class Verification implements AutoCloseable {
 
     private void report(String topic, Kind kind, String message) {
         listener.onDifference(new Difference(topic, -1, -1, kind, message));
+    }
+
+    private List<Erasure.Request> listErasures() {
+        return Stream.concat(source.erasures().stream(), copy.erasures().stream())
+                .distinct()
+                .toList();
     }
 
     @Override

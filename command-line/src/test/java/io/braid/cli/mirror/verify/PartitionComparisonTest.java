@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
+import io.braid.image.Erasure;
+import io.braid.image.TopicScope;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,6 +19,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -34,6 +38,8 @@ class PartitionComparisonTest {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
     private final Totals totals = new Totals();
+    private final List<Erasure.Request> receipts = new ArrayList<>();
+    private final KnownErasures erasures = new KnownErasures(() -> List.copyOf(receipts));
 
     /**
      * A log that is written as batches with spaces between them, and records with commas between them. A record is
@@ -121,7 +127,7 @@ class PartitionComparisonTest {
     }
 
     private String compare(Log source, Log copy, boolean promoted, int maxKeys) {
-        return new PartitionComparison(PARTITION, source, copy, promoted, maxKeys, totals)
+        return new PartitionComparison(PARTITION, source, copy, erasures, promoted, maxKeys, totals)
                 .run()
                 .map(found -> found.kind() + " " + found.offset())
                 .orElse("equal");
@@ -140,9 +146,9 @@ class PartitionComparisonTest {
                 "0:a=1 1:a=2 2:c=3  | 1:a=2 2:c=3        | false | MISSING 0",
                 "0:a=1 1:b=2        | 0:a=1 1:b=2 2:c=3  | false | EXTRA 2",
                 "0:a=1              |                    | false | MISSING 0",
-                // Only one side has erased a record yet.
-                "0:a=1,2:c=3 3:d=4  | 0:a=1,1:b=2,2:c=3 3:d=4 | false | equal",
-                "0:a=1,1:b=2,2:c=3  | 0:a=1,2:c=9        | false | DIFFERENT 2",
+                // A batch lacks a record, although nothing was erased.
+                "0:a=1,2:c=3 3:d=4  | 0:a=1,1:b=2,2:c=3 3:d=4 | false | EXTRA 1",
+                "0:a=1,1:b=2,2:c=3  | 0:a=1,2:c=3        | false | MISSING 1",
                 // Each side has compacted other records.
                 "0:a=1 2:a=2,3:b=2  | 1:b=1 2:a=2,3:b=2  | true  | equal",
                 "0:a=1,1:b=1 2:a=2  | 2:a=2              | true  | MISSING 1",
@@ -160,6 +166,36 @@ class PartitionComparisonTest {
     void recordsAreCompared(String source, String copy, boolean compacted, String expected) {
         assertThat(compare(new Log(source, 4, compacted), new Log(copy, 4, compacted)))
                 .isEqualTo(expected);
+    }
+
+    @Test
+    void onlyAnErasureOfTheTopicsKeysExplainsASmallerBatch() {
+        Log full = new Log("0:a=1,1:b=2,2:c=3 3:d=4", 4, false);
+        Log erased = new Log("0:a=1,2:c=3 3:d=4", 4, false);
+        erase("another", 1);
+        erase(PARTITION.topic(), 0); // an earlier topic with this name
+        assertThat(compare(full, erased)).isEqualTo("MISSING 1");
+
+        erase(PARTITION.topic(), 1);
+        assertThat(compare(full, erased)).isEqualTo("equal");
+        assertThat(compare(erased, full)).isEqualTo("equal");
+        assertThat(compare(full, new Log("0:a=1,2:c=9", 4, false))).isEqualTo("DIFFERENT 2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"topic,orders,true", "origin,orders,true", "topic,users,false", "group,orders,false"})
+    void erasureExplainsOnlyTheDeadLettersOfItsTopic(String header, String value, boolean explained) {
+        erase("orders", 0);
+        Header[] headers = {new RecordHeader(Erasure.LETTER_HEADERS + header, bytes(value))};
+        MemoryRecords letter =
+                MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(5, bytes("k"), bytes("v"), headers));
+
+        assertThat(erasures.explain("letters", letter.records().iterator().next()))
+                .isEqualTo(explained);
+    }
+
+    private void erase(String topic, int keys) {
+        receipts.add(new Erasure.Request(receipts.size(), new TopicScope(topic, false), keys, "", 10, 20));
     }
 
     @Test
