@@ -35,7 +35,7 @@ const column = (title, field, kind, format = count) => ({
 });
 
 const COUNT_COLUMNS = [
-  column('Backlog', 'backlog', 'number'),
+  column('Estimated backlog', 'backlog', 'number'),
   column('In flight', 'inFlight', 'number wide'),
   column('Delayed', 'delayed', 'number wide'),
   column('Oldest record', 'oldestAgeMs', 'number', duration),
@@ -91,7 +91,7 @@ function Problems({ partitionStates: rows, problems }) {
 const Figures = (queue) =>
   div(
     { class: 'figures' },
-    figure('Backlog', count(queue.backlog)),
+    figure('Estimated backlog', count(queue.backlog)),
     figure('In flight', count(queue.inFlight)),
     figure('Retrying', count(queue.retrying)),
     figure('Delayed', count(queue.delayed)),

@@ -1,7 +1,7 @@
 /** The list of topics, grouped into a tree by a separator in their names, with totals for each branch. */
 import { a, button, component, div, h1, label, nav, option, p, select, span } from '../core/elements.js';
 import { go, link, relink, replace } from '../core/router.js';
-import { bytes, count } from '../core/format.js';
+import { bytes, count, duration } from '../core/format.js';
 import { ProduceCommand } from '../parts/client-command.js';
 import { FilterBar, FilterCheckbox, FilterField, List, useList } from '../parts/list.js';
 import { Empty, loaded } from '../parts/states.js';
@@ -67,6 +67,7 @@ export const Topics = component((/** @type {{ query: Ui.Query }} */ { query: { p
   const list = useList(['topics'], namesOnly ? { prefix, contains, internal: Boolean(internal) } : { prefix, separator: separator || NOT_IN_NAMES });
   /** @type {Api.TopicEntry[]} */
   const rows = list.data ? ('levels' in list.data ? list.data.levels : list.data.topics) : [];
+  const totalsAgeMs = Math.max(0, ...rows.map((row) => row.totalsAgeMs ?? 0));
   const parent = flat ? '' : prefix.slice(0, prefix.lastIndexOf(separator) + 1);
   /** @type {(Ui.Column<Api.TopicEntry> | false)[]} */
   const columns = [
@@ -98,6 +99,7 @@ export const Topics = component((/** @type {{ query: Ui.Query }} */ { query: { p
     prefix && !flat && Breadcrumbs({ prefix, separator }),
     loaded(list, (page) => [
       !namesOnly && rows.some(({ records }) => records === undefined) && p({ class: 'hint' }, 'The node is still adding up the totals of large prefixes and topics.'),
+      totalsAgeMs > 0 && p({ class: 'hint' }, `The totals of large prefixes and topics are up to ${duration(totalsAgeMs)} old.`),
       List({ page, noun: 'topic', empty: NoTopics({ prefix }), label: 'Topics', columns: columns.filter((column) => column !== false), rows, keyOf: nameOf }),
     ]),
     create && CreateTopic({ prefix, onClose: () => replace(relink({ create: '' })) }),

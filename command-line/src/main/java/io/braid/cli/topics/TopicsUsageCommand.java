@@ -99,8 +99,14 @@ final class TopicsUsageCommand extends ClientCommand {
         if (sampleSeconds > 0) {
             line.put("records-per-second", Math.round(Math.max(0, sum.written() - before.written()) / seconds));
             line.put("bytes-per-second", Math.round(bytesWritten(before, sum) / seconds));
+            line.put("rate-is-estimate", !isExact(before, sum));
         }
         printRow(line, Fields.text(line));
+    }
+
+    /** Returns whether the samples show no deletion, so that the growth equals the bytes written. */
+    static boolean isExact(TopicSum before, TopicSum now) {
+        return now.written() - now.records() == before.written() - before.records() && now.bytes() >= before.bytes();
     }
 
     /**
@@ -109,8 +115,7 @@ final class TopicsUsageCommand extends ClientCommand {
      */
     static double bytesWritten(TopicSum before, TopicSum now) {
         long records = Math.max(0, now.written() - before.written());
-        boolean kept = now.written() - now.records() == before.written() - before.records();
-        if (kept && now.bytes() >= before.bytes()) {
+        if (isExact(before, now)) {
             return now.bytes() - before.bytes();
         }
         TopicSum known = now.records() > 0 ? now : before;

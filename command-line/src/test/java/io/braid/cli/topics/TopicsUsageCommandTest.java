@@ -13,6 +13,7 @@ class TopicsUsageCommandTest {
         TopicSum now = new TopicSum("a.", 2, 2, 15, 1700, 35);
 
         assertThat(TopicsUsageCommand.bytesWritten(BEFORE, now)).isEqualTo(700);
+        assertThat(TopicsUsageCommand.isExact(BEFORE, now)).isTrue();
     }
 
     @Test
@@ -20,6 +21,7 @@ class TopicsUsageCommandTest {
         TopicSum now = new TopicSum("a.", 2, 2, 5, 400, 35);
 
         assertThat(TopicsUsageCommand.bytesWritten(BEFORE, now)).isEqualTo(5 * 80.0);
+        assertThat(TopicsUsageCommand.isExact(BEFORE, now)).isFalse();
     }
 
     @Test

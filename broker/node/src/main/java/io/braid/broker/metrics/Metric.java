@@ -279,7 +279,7 @@ enum Metric {
             "braid.queue.backlog",
             Kind.GAUGE,
             "records",
-            "The unfinished records in the queues that this broker leads. The queue gauges cover fifty groups: first those with problems, then those with the largest backlog.",
+            "The estimated number of unfinished records in the queues that this broker leads. The queue gauges cover fifty groups: first those with problems, then those with the largest backlog.",
             "group"),
     QUEUE_IN_FLIGHT(
             "braid.queue.in.flight",
@@ -340,6 +340,12 @@ enum Metric {
             Kind.GAUGE,
             "s",
             "The longest time since a copy on this broker had all records of the source. It also grows while the source is unreachable.",
+            "link"),
+    MIRROR_LAG_PARTIAL(
+            "braid.mirror.lag.partial",
+            Kind.GAUGE,
+            "",
+            "1 if this broker has not checked all partitions of the link, so that the lag gauges are lower bounds, otherwise 0.",
             "link"),
     MIRROR_ACTIVE(
             "braid.mirror.active.partitions",

@@ -33,6 +33,7 @@ public final class MirrorMetrics {
             this.meters = List.of(
                     register(Metric.MIRROR_LAG_RECORDS, now -> now.totals.lagRecords()),
                     register(Metric.MIRROR_LAG_SECONDS, now -> now.totals.lagMs() / 1000.0),
+                    register(Metric.MIRROR_LAG_PARTIAL, now -> now.totals.complete() ? 0 : 1),
                     register(Metric.MIRROR_ACTIVE, now -> now.totals.activePartitions()),
                     register(Metric.MIRROR_STOPPED, now -> now.totals.stoppedPartitions()),
                     register(Metric.MIRROR_FAILING, now -> now.totals.failingPartitions()),

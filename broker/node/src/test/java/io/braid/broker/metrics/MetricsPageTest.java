@@ -99,6 +99,19 @@ class MetricsPageTest {
     }
 
     @Test
+    void mirrorLagIsPartialUntilAllPartitionsAreChecked() throws IOException {
+        try (NodeMetrics metrics = new NodeMetrics(NodeRuntime.SYSTEM)) {
+            metrics.mirrors()
+                    .report("new", new MirrorMetrics.Values(MirrorActivity.UNKNOWN.totals(), false, false, false));
+            metrics.mirrors()
+                    .report("idle", new MirrorMetrics.Values(MirrorActivity.IDLE.totals(), false, false, false));
+
+            assertThat(scrape(metrics))
+                    .contains("braid_mirror_lag_partial{link=\"new\",} 1", "braid_mirror_lag_partial{link=\"idle\",} 0");
+        }
+    }
+
+    @Test
     void pageMatchesTheMeters() throws IOException {
         GeneratedPage.check("reference/metrics.md", MetricsPage.text());
     }

@@ -37,6 +37,7 @@ public record QueueFields(long nowMs) {
         fields.put("start", queue.startOffset());
         putCounts(fields, queue.totals());
         putUnlessEmpty(fields, "problem", queue.problem());
+        markEstimate(fields, queue.totals());
         return fields;
     }
 
@@ -65,6 +66,7 @@ public record QueueFields(long nowMs) {
         fields.put("partitions", named.totals().partitions());
         putCounts(fields, named.totals());
         fields.put("problems", named.totals().problems());
+        markEstimate(fields, named.totals());
         return fields;
     }
 
@@ -77,6 +79,13 @@ public record QueueFields(long nowMs) {
         fields.put("stuckKeys", totals.stuckKeys());
         fields.put("pendingDeadLetters", totals.pendingDeadLetters());
         fields.put("deadLetters", totals.deadLetters());
+    }
+
+    /** Undelivered records are counted by offsets, which include markers and gaps, or are extrapolated in a view. */
+    private static void markEstimate(Map<String, Object> fields, QueueTotals totals) {
+        if (totals.backlog() > totals.inFlight() + totals.retrying() + totals.delayed()) {
+            fields.put("backlogIsEstimate", true);
+        }
     }
 
     private static void putUnlessEmpty(Map<String, Object> fields, String name, String value) {

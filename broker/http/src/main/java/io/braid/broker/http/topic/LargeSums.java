@@ -42,6 +42,9 @@ final class LargeSums {
 
     private record CachedSum(TopicSum sum, long atNs) {}
 
+    /** A cached total, with the time since its computation ended. */
+    record AgedSum(TopicSum sum, long ageMs) {}
+
     private final Cluster cluster;
     private final Map<Key, CachedSum> known = new LinkedHashMap<>(16, 0.75f, true) { // guarded by this, as is busy
                 private static final long serialVersionUID = 1L;
@@ -61,7 +64,7 @@ final class LargeSums {
      * Returns the cached totals by topic name or prefix, and starts to compute all that are missing or outdated. The
      * total of a prefix counts only the topics that the client may see.
      */
-    Map<String, TopicSum> of(Client client, List<String> topics, List<String> prefixes) {
+    Map<String, AgedSum> of(Client client, List<String> topics, List<String> prefixes) {
         String viewer = client.caller().principal() + "@"
                 + client.caller().remoteAddress().getAddress();
         List<Key> subjects = new ArrayList<>();
@@ -75,17 +78,18 @@ final class LargeSums {
         return of(client, subjects);
     }
 
-    Optional<TopicSum> ofTopic(Client client, String name) {
+    Optional<AgedSum> ofTopic(Client client, String name) {
         return Optional.ofNullable(of(client, List.of(name), List.of()).get(name));
     }
 
-    private synchronized Map<String, TopicSum> of(Client client, List<Key> subjects) {
-        Map<String, TopicSum> sums = new HashMap<>();
+    private synchronized Map<String, AgedSum> of(Client client, List<Key> subjects) {
+        Map<String, AgedSum> sums = new HashMap<>();
         List<Key> due = new ArrayList<>();
         for (Key subject : subjects) {
             CachedSum last = known.get(subject);
             if (last != null) {
-                sums.put(subject.prefix(), last.sum());
+                long ageMs = TimeUnit.NANOSECONDS.toMillis(client.runtime().nowNs() - last.atNs());
+                sums.put(subject.prefix(), new AgedSum(last.sum(), ageMs));
             }
             if (last == null || client.runtime().nowNs() - last.atNs() > FRESH_NS) {
                 due.add(subject);

@@ -8,6 +8,7 @@ import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
+import io.braid.broker.http.topic.LargeSums.AgedSum;
 import io.braid.broker.operations.KeyIndexState;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -78,11 +79,14 @@ public final class TopicRoutes {
     private CompletableFuture<Response> topic(Call call) {
         TopicImage topic = cluster.topic(call);
         ClusterImage image = cluster.image();
-        CompletableFuture<Optional<TopicSum>> stored = topic.partitionCount() > StoredSums.MAX_PARTITIONS
-                ? CompletableFuture.completedFuture(large.ofTopic(call.client(), topic.name()))
+        boolean isLarge = topic.partitionCount() > StoredSums.MAX_PARTITIONS;
+        Optional<AgedSum> cached = isLarge ? large.ofTopic(call.client(), topic.name()) : Optional.empty();
+        CompletableFuture<Optional<TopicSum>> stored = isLarge
+                ? CompletableFuture.completedFuture(cached.map(AgedSum::sum))
                 : StoredSums.ofTopic(call.client(), image, topic.name());
         return Settings.of(call.client(), ConfigResource.Type.TOPIC, topic.name())
-                .thenCombine(stored, (settings, sum) -> fields(image, topic, settings, sum))
+                .thenCombine(stored, (settings, sum) -> fields(image, topic, settings, sum)
+                        .with("totalsAgeMs", cached.map(AgedSum::ageMs)))
                 .thenCombine(
                         keyIndex(call, image, topic), (fields, index) -> Response.json(fields.with("keyIndex", index)));
     }

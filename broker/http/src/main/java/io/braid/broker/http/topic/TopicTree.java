@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
+import io.braid.broker.http.topic.LargeSums.AgedSum;
 import io.braid.broker.operations.TopicSums;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -17,7 +18,6 @@ import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,10 +81,10 @@ final class TopicTree {
             at = end;
         }
         String next = more ? levels.get(levels.size() - 1).text() : "";
-        return stored(call.client(), image, prefix, separator, levels)
-                .thenApply(sums -> withLarge(call.client(), levels, sums))
-                .thenApply(
-                        sums -> new ListPage<>(levels, next).toResponse("levels", level -> fields(image, level, sums)));
+        return stored(call.client(), image, prefix, separator, levels).thenApply(sums -> {
+            Map<String, AgedSum> cached = cached(call.client(), levels);
+            return new ListPage<>(levels, next).toResponse("levels", level -> fields(image, level, sums, cached));
+        });
     }
 
     /** Counts the leading names with a prefix. Random access is slow, so this searches only if ACLs have omitted some. */
@@ -156,19 +156,19 @@ final class TopicTree {
         return Futures.all(responses).thenApply(done -> sums);
     }
 
-    /** Adds the cached totals of levels with very many partitions. */
-    private Map<String, TopicSum> withLarge(Client client, List<Level> levels, Map<String, TopicSum> sums) {
+    /** Returns the cached totals of levels with very many partitions. */
+    private Map<String, AgedSum> cached(Client client, List<Level> levels) {
         Map<Boolean, List<String>> byIsTopic = levels.stream()
                 .filter(level -> level.partitions() < 0 || level.partitions() > StoredSums.MAX_PARTITIONS)
                 .collect(Collectors.partitioningBy(
                         Level::isTopic, Collectors.mapping(Level::text, Collectors.toList())));
-        Map<String, TopicSum> all = new HashMap<>(sums);
-        all.putAll(large.of(client, byIsTopic.get(true), byIsTopic.get(false)));
-        return all;
+        return large.of(client, byIsTopic.get(true), byIsTopic.get(false));
     }
 
-    private static Fields fields(ClusterImage image, Level level, Map<String, TopicSum> sums) {
-        Optional<TopicSum> stored = Optional.ofNullable(sums.get(level.text()));
+    private static Fields fields(
+            ClusterImage image, Level level, Map<String, TopicSum> sums, Map<String, AgedSum> cached) {
+        Optional<AgedSum> aged = Optional.ofNullable(cached.get(level.text()));
+        Optional<TopicSum> stored = aged.map(AgedSum::sum).or(() -> Optional.ofNullable(sums.get(level.text())));
         Optional<ViewImage> view =
                 image.topic(level.text()).filter(topic -> level.isTopic()).flatMap(TopicImage::asView);
         return Fields.of(level.isTopic() ? "name" : "prefix", level.text())
@@ -176,6 +176,7 @@ final class TopicTree {
                 .with("view", view.map(ViewImage::prefix))
                 .with("partitions", level.partitions() >= 0 ? level.partitions() : stored.map(TopicSum::partitions))
                 .with("records", stored.map(TopicSum::records))
-                .with("bytes", stored.map(TopicSum::bytes));
+                .with("bytes", stored.map(TopicSum::bytes))
+                .with("totalsAgeMs", aged.map(AgedSum::ageMs));
     }
 }

@@ -467,6 +467,10 @@ class HttpInterfaceTest {
                         },
                         first -> first.has("records"));
         assertThat(level.get("records").asInt()).isEqualTo(2);
+        assertThat(level.get("totalsAgeMs").asLong()).isNotNegative();
+        JsonNode topic = awaitLong("the topic is counted")
+                .until(() -> http.get("/v1/topics/wide.one").json(), one -> one.has("records"));
+        assertThat(topic.get("totalsAgeMs").asLong()).isNotNegative();
 
         assertThat(http.get("/v1/topics/wide.one/records").json().get("records"))
                 .hasSize(2);

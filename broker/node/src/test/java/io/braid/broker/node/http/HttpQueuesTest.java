@@ -68,7 +68,7 @@ class HttpQueuesTest {
         write("jobs", 3);
         JsonNode first = receive("jobs", 2);
         assertThat(first.findValuesAsText("value")).containsExactly("v0", "v1");
-        assertThat(describe("jobs")).contains("\"backlog\":3,\"inFlight\":2");
+        assertThat(describe("jobs")).contains("\"backlog\":3,\"inFlight\":2", "\"backlogIsEstimate\":true");
         assertThat(settle("idle", "acknowledge", first).text()).contains("not a receipt of group idle");
         assertThat(settle("jobs", "extend", first).status()).isEqualTo(200);
         assertThat(settle("jobs", "release", first.get(0)).status()).isEqualTo(200);
@@ -210,7 +210,7 @@ class HttpQueuesTest {
                 }
             }
             assertThat(workers).hasSizeGreaterThanOrEqualTo(HttpLimits.MAX_LONG_POLLS / 2);
-            assertThat(describe("busy")).contains("\"backlog\":0");
+            assertThat(describe("busy")).contains("\"backlog\":0").doesNotContain("backlogIsEstimate");
         } finally {
             for (Socket worker : workers) {
                 worker.close();
