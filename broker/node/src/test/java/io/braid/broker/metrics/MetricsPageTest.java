@@ -107,7 +107,8 @@ class MetricsPageTest {
                     .report("idle", new MirrorMetrics.Values(MirrorActivity.IDLE.totals(), false, false, false));
 
             assertThat(scrape(metrics))
-                    .contains("braid_mirror_lag_partial{link=\"new\",} 1", "braid_mirror_lag_partial{link=\"idle\",} 0");
+                    .contains(
+                            "braid_mirror_lag_partial{link=\"new\",} 1", "braid_mirror_lag_partial{link=\"idle\",} 0");
         }
     }
 

@@ -4,7 +4,6 @@ import io.braid.broker.operations.ConfigQuery;
 import io.braid.broker.operations.RequestSender;
 import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.ListErasuresRequest;
-import io.braid.broker.operator.OperatorApis;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
@@ -16,7 +15,9 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.client.ClusterClient;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.Erasure;
+import io.braid.protocol.page.PageApis;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -250,9 +251,11 @@ final class ClusterReader implements AutoCloseable {
     /** Returns the erasures that the user may see. Kafka and older releases have none. */
     List<Erasure.Request> erasures() {
         try {
+            // Kafka has a feature with the same name, but none of the page APIs.
             boolean supported = PageClient.await(cluster.ask(
                     "its API versions",
-                    link -> CompletableFuture.completedFuture(link.versions().speaks(OperatorApis.LIST_ERASURES))));
+                    link -> CompletableFuture.completedFuture(link.versions().speaks(PageApis.TOPIC_SUMS)
+                            && link.versions().feature(MetadataVersion.FEATURE) >= MetadataVersion.ERASURES)));
             return supported ? listErasures() : List.of();
         } catch (IOException | KafkaException e) {
             throw new KafkaException(name + ": cannot list the erasures: " + Failure.oneLine(e));
