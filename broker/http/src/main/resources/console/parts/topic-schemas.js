@@ -33,5 +33,5 @@ export const EncodingFields = (part, schema) =>
       input({ type: 'checkbox', name: `${part}Schema`, value: schema.id, defaultChecked: true }),
       `Encode the ${part} from JSON with version ${schema.version} of its schema (${formatOf(schema)})`,
     ),
-    schema.schemaType === 'PROTOBUF' && label(`Message type of the ${part}`, input({ name: `${part}Message`, placeholder: 'the first message', spellcheck: false })),
+    schema.schemaType === 'PROTOBUF' && label(`Message type of the ${part}`, input({ name: `${part}Message`, placeholder: 'the first with all the fields', spellcheck: false })),
   ];

@@ -28,7 +28,8 @@ final class SchemaOptions {
     @Option(
             names = "--value-message",
             paramLabel = "NAME",
-            description = "The Protobuf message type of values. Default: the schema's first message.")
+            description =
+                    "The Protobuf message type of values. Default: the first top-level message that has all the fields.")
     private Optional<String> valueMessage = Optional.empty();
 
     @Option(names = "--key-message", paramLabel = "NAME", description = "Like --value-message, for keys.")

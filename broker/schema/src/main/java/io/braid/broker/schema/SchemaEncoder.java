@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * Converts JSON to keys or values that start with a schema id. Thread-safe.
  *
- * @param message the name of a Protobuf message; empty selects the first one
+ * @param message the name of a Protobuf message; if it is empty, the JSON selects one
  */
 public record SchemaEncoder(int id, ParsedSchema schema, Optional<String> message) {
 
