@@ -23,6 +23,7 @@
     <dependency><groupId>com.google.api.grpc</groupId><artifactId>proto-google-common-protos</artifactId></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
+    <dependency><groupId>software.amazon.smithy</groupId><artifactId>smithy-jmespath</artifactId></dependency>
   </dependencies>
 
   <build>
