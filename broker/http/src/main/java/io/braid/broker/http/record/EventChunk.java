@@ -33,6 +33,13 @@ final class EventChunk {
         add(cursor, "warnings", out -> ScanWarning.write(out, warnings));
     }
 
+    /** Reports the records that the expression has skipped since the previous chunk. */
+    void addUnevaluated() {
+        query.filter()
+                .drainUnevaluated()
+                .ifPresent(skipped -> write("unevaluated", out -> RecordJson.write(out, skipped), bytes));
+    }
+
     private void add(String cursor, String event, JsonBody data) {
         addText("id: " + query.tag().appendTo(cursor) + "\n");
         write(event, data, bytes);

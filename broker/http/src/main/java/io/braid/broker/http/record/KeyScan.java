@@ -102,7 +102,7 @@ final class KeyScan {
                 fromMs,
                 query.filter().isOnlyKey() ? query.limit() : MAX_FILTERED_RECORDS,
                 maxBytes);
-        return source.load(read, decoder).thenAccept(found -> consume(found.get(0), sink));
+        return source.load(read, decoder).thenAcceptAsync(found -> consume(found.get(0), sink), decoder::runFilter);
     }
 
     private void consume(Found found, Predicate<StoredRecord> sink) {
@@ -137,7 +137,7 @@ final class KeyScan {
             scannedBytes += record.sizeInBytes();
             boolean matches = query.filter().isOnlyKey()
                     || record.isTooLarge()
-                    || query.filter().matches(record, decoder);
+                    || query.filter().matches(record.partition(), record, decoder);
             if ((matches && !sink.test(record.stored(query.maxValue(), decoder))) || !decoder.hasTime()) {
                 exhausted = left == 0 && !page.more() && query.scans();
                 return;

@@ -8,6 +8,7 @@ import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.SchemaDecoder;
 import io.braid.broker.schema.SchemaId;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,26 +40,27 @@ final class RecordDecoder {
     private final Optional<SchemaDecoder> registry;
     private final Executor threads;
     private final RecordDisplay display;
+    private final EventExecutor loop;
+    /** Whether the request has an expression, which parses even the records without a schema. */
+    private final boolean parsesAll;
+
     private long scanUntilNs;
     private Optional<HiddenRecords> hidden = Optional.empty();
 
-    private RecordDecoder(
-            NodeRuntime runtime, Optional<SchemaDecoder> registry, Executor threads, RecordDisplay display) {
-        this.runtime = runtime;
+    private RecordDecoder(Call call, Optional<SchemaDecoder> registry) {
+        this.runtime = call.client().runtime();
         this.registry = registry;
-        this.threads = threads;
-        this.display = display;
+        this.threads = call.client().executor();
+        this.display = RecordDisplay.of(call.query());
+        this.loop = call.request().peer().loop();
+        this.parsesAll = RecordFilter.expression(call.query()).isPresent();
     }
 
     /** Creates a decoder, which does nothing if the request turns decoding off. */
     static RecordDecoder of(Call call, RecordSchemas schemas) {
         boolean explicit = call.query().flag(PARAMETER);
         boolean wanted = explicit || call.query().text(PARAMETER).isEmpty();
-        return new RecordDecoder(
-                call.client().runtime(),
-                wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty(),
-                call.client().executor(),
-                RecordDisplay.of(call.query()));
+        return new RecordDecoder(call, wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty());
     }
 
     /** Makes key filters omit erased records, and returns this decoder. */
@@ -103,18 +105,19 @@ final class RecordDecoder {
                 .thenRunAsync(this::restartClock, threads);
     }
 
-    /** Returns whether any of the records names a schema that this decoder would look up. */
+    /** Returns whether any of the records needs a schema or an expression, and therefore an HTTP thread. */
     boolean decodesAny(List<? extends Record> records) {
-        return isActive()
-                && records.stream()
-                        .anyMatch(record -> encodedKey(record).isPresent()
-                                || encodedValue(record).isPresent());
+        return parsesAll
+                || (isActive()
+                        && records.stream()
+                                .anyMatch(record -> encodedKey(record).isPresent()
+                                        || encodedValue(record).isPresent()));
     }
 
-    /** Returns whether any fetched record names a schema that this decoder would look up. */
+    /** Returns whether any fetched record needs a schema or an expression. */
     boolean decodesAny(Fetched fetched) {
         boolean[] found = {false};
-        if (isActive()) {
+        if (parsesAll || isActive()) {
             RecordScan.forEach(
                     fetched,
                     0,
@@ -165,7 +168,20 @@ final class RecordDecoder {
 
     /** Returns whether the scan of the current fetch may continue. The next fetch resumes where it stops. */
     boolean hasTime() {
-        return !isActive() || runtime.nowNs() - scanUntilNs < 0;
+        return !(parsesAll || isActive()) || runtime.nowNs() - scanUntilNs < 0;
+    }
+
+    boolean isOnLoop() {
+        return loop.inEventLoop();
+    }
+
+    /** Runs a task that filters records, on an HTTP thread if it evaluates an expression. */
+    void runFilter(Runnable task) {
+        if (parsesAll && isOnLoop()) {
+            threads.execute(task);
+        } else {
+            task.run();
+        }
     }
 
     RecordDisplay display() {

@@ -75,6 +75,7 @@ final class RecordEventStream {
     }
 
     private void send(EventChunk chunk) {
+        chunk.addUnevaluated();
         if (chunk.size() == 0) {
             chunk.addText(EventChunk.HEARTBEAT);
         }

@@ -3,34 +3,41 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.schema.Decoded;
+import io.braid.broker.schema.filter.FieldFilter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Selects records by key, by a substring of the value, and by a header. A key or value matches by its bytes or by its decoded JSON. Immutable. */
+/** Selects records by key, by a substring of the value, by a header and by an expression. A key or value matches by its bytes or by its decoded JSON. Used by one thread at a time. */
 final class RecordFilter {
+    static final String WHERE = "where";
+
     private final Optional<byte[]> key;
     private final boolean keyIsPrefix;
     private final Optional<ByteSearch> value;
     private final Optional<String> headerName;
     private final Optional<ByteSearch> headerValue;
+    private final Optional<FieldFilter> where;
 
     private RecordFilter(
             Optional<byte[]> key,
             boolean keyIsPrefix,
             Optional<ByteSearch> value,
             Optional<String> headerName,
-            Optional<ByteSearch> headerValue) {
+            Optional<ByteSearch> headerValue,
+            Optional<FieldFilter> where) {
         this.key = key;
         this.keyIsPrefix = keyIsPrefix;
         this.value = value;
         this.headerName = headerName;
         this.headerValue = headerValue;
+        this.where = where;
     }
 
-    /** Reads the query parameters {@code key}, {@code value} and {@code header}. */
+    /** Reads the query parameters {@code key}, {@code value}, {@code header} and {@code where}. */
     static RecordFilter of(Query query) {
         Optional<String> key = query.text("key");
         boolean begins = key.filter(text -> text.endsWith("*")).isPresent();
@@ -44,7 +51,25 @@ final class RecordFilter {
                 begins,
                 query.text("value").filter(text -> !text.isEmpty()).map(text -> new ByteSearch(bytes(text))),
                 header.map(text -> colon < 0 ? text : text.substring(0, colon)),
-                header.filter(text -> colon > 0).map(text -> new ByteSearch(bytes(text.substring(colon + 1)))));
+                header.filter(text -> colon > 0).map(text -> new ByteSearch(bytes(text.substring(colon + 1)))),
+                expression(query).map(RecordFilter::compile));
+    }
+
+    static Optional<String> expression(Query query) {
+        return query.text(WHERE).filter(text -> !text.isBlank());
+    }
+
+    private static FieldFilter compile(String expression) {
+        try {
+            return new FieldFilter(expression);
+        } catch (IllegalArgumentException e) {
+            throw HttpError.invalid("invalid where=" + expression + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns the records for which the expression had no result since the previous call. */
+    Optional<FieldFilter.Unevaluated> drainUnevaluated() {
+        return where.flatMap(FieldFilter::drainUnevaluated);
     }
 
     private static byte[] bytes(String text) {
@@ -58,15 +83,17 @@ final class RecordFilter {
 
     /** Returns whether the filter has no condition other than the key. */
     boolean isOnlyKey() {
-        return value.isEmpty() && headerName.isEmpty();
+        return value.isEmpty() && headerName.isEmpty() && where.isEmpty();
     }
 
-    /** Tests a fetched record. A filter with a key omits erased records, as the key index does. */
+    /** Tests a record. A filter with a key omits erased records, as the key index does. */
     boolean matches(int partition, Record record, RecordDecoder decoder) {
-        return matches(record, decoder) && (key.isEmpty() || !decoder.hides(partition, record));
+        return matchesContent(record, decoder)
+                && (key.isEmpty() || !decoder.hides(partition, record))
+                && (where.isEmpty() || where.get().matches(input(partition, record, decoder)));
     }
 
-    boolean matches(Record record, RecordDecoder decoder) {
+    private boolean matchesContent(Record record, RecordDecoder decoder) {
         return (headerName.isEmpty() || matchesHeader(record))
                 && (key.isEmpty()
                         || matchesKey(record.key())
@@ -78,6 +105,21 @@ final class RecordFilter {
                 && (value.isEmpty()
                         || matchesPayload(record, decoder.display())
                         || matchesValue(text(decoder.value(record))));
+    }
+
+    private static FieldFilter.Input input(int partition, Record record, RecordDecoder decoder) {
+        assert !decoder.isOnLoop() : "an expression must not run on an event loop";
+        return new FieldFilter.Input(
+                partition,
+                record.offset(),
+                record.timestamp(),
+                () -> decoder.display()
+                        .key(record.key())
+                        .map(shown -> new FieldFilter.Part(shown, Optional.empty()))
+                        .orElseGet(() -> new FieldFilter.Part(record.key(), decoder.key(record))),
+                () -> new FieldFilter.Part(
+                        decoder.display().payload(record.value()).orElse(record.value()), decoder.value(record)),
+                () -> List.of(record.headers()));
     }
 
     /** Returns the decoded JSON, without quotes if it is a string, or null. */

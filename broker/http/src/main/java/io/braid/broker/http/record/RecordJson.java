@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.schema.Decoded;
+import io.braid.broker.schema.filter.FieldFilter;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -12,6 +13,15 @@ final class RecordJson {
     static void write(JsonGenerator out, StoredRecord record, ValueFormat format) throws IOException {
         out.writeStartObject();
         writeFields(out, record, format);
+        out.writeEndObject();
+    }
+
+    static void write(JsonGenerator out, FieldFilter.Unevaluated skipped) throws IOException {
+        out.writeStartObject();
+        out.writeNumberField("records", skipped.records());
+        out.writeNumberField("partition", skipped.partition());
+        out.writeNumberField("offset", skipped.offset());
+        out.writeStringField("reason", skipped.reason());
         out.writeEndObject();
     }
 

@@ -36,6 +36,7 @@ final class RecordPage {
     }
 
     Response toResponse(Map<Integer, Long> next, String cursor, Coverage coverage) {
+        var unevaluated = query.filter().drainUnevaluated();
         Response response = Response.json(out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("records");
@@ -49,6 +50,10 @@ final class RecordPage {
             out.writeNumberField("scannedBytes", coverage.scannedBytes());
             out.writeNumberField("scannedRecords", coverage.scannedRecords());
             out.writeNumberField("matchedRecords", matchedRecords);
+            if (unevaluated.isPresent()) {
+                out.writeFieldName("unevaluated");
+                RecordJson.write(out, unevaluated.get());
+            }
             out.writeBooleanField("start", coverage.start());
             out.writeBooleanField("end", coverage.end());
             if (!coverage.warnings().isEmpty()) {

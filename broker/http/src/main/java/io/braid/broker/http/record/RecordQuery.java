@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parameters of a request to read records. Immutable.
+ * The parameters of a request to read records. Immutable, except for the count in its filter.
  *
  * @param selection the partitions to read; a scan of an entire topic also selects those that are added later
  * @param tag the topic id for the positions in the response
@@ -39,6 +39,7 @@ record RecordQuery(
             "key",
             "value",
             "header",
+            RecordFilter.WHERE,
             "as",
             "limit",
             "maxBytes",
@@ -170,7 +171,8 @@ record RecordQuery(
 
     /** Returns whether a query is short enough to parse on the event loop. */
     static boolean isShort(Query query) {
-        return query.text("partition", "").length() + query.text("from", "").length() < 256;
+        return query.text("partition", "").length() + query.text("from", "").length() < 256
+                && RecordFilter.expression(query).isEmpty();
     }
 
     /** Returns the cursor of a wide read through the key index: a time until it has found offsets, or else those. */

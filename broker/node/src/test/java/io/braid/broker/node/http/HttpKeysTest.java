@@ -118,6 +118,28 @@ class HttpKeysTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void expressionFiltersPagesAndStreams(int partitions) throws Exception {
+        String path = create("where-" + partitions, partitions, INDEX) + "/records";
+        for (String value : List.of("{'n': 1}", "'text'", "{'n': 2}", "null", "{'n': 3}")) {
+            ok(http.post(path, "{'records': [{'key': 'a', 'partition': 0, 'value': " + value + "}]}"));
+        }
+        for (String key : List.of("", "&key=a")) {
+            String filtered = path + "?as=text&where=value.n%3E1" + key;
+            JsonNode page = ok(http.get(filtered));
+            assertThat(page.get("records").findValuesAsText("offset")).containsExactly("2", "4");
+            assertThat(page.get("unevaluated").toString()).startsWith("{\"records\":1,\"partition\":0,\"offset\":1,");
+            assertThat(allPages(filtered + "&limit=1", "earliest")).containsExactlyElementsOf(page.get("records"));
+            try (var follower = new RecordStreamFollower(http, filtered)) {
+                Waits.await("the stream has both matches")
+                        .until(() -> follower.records().size() >= 2);
+                assertThat(follower.records()).containsExactlyElementsOf(page.get("records"));
+            }
+        }
+        assertThat(http.get(path + "?where=n").status()).isEqualTo(400);
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {1, 3, 300})
     void keyFilterFindsTheSameRecordsWithAnIndex(int partitions) throws Exception {
         String scanned = create("scanned-" + partitions, partitions, "");
