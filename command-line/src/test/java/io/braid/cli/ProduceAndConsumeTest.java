@@ -119,9 +119,16 @@ class ProduceAndConsumeTest {
                     .containsExactly("a=1,h=x", "a=3,h=x", "a=5,h=x");
             assertThat(consume(topic + " --key-base64 YQ== --from-time 1h --max 2"))
                     .containsExactly("1", "3");
+            assertThat(consume(topic + " --key a --where value>1 --from-beginning --max 1"))
+                    .containsExactly("3");
+            assertThat(run("", "consume " + topic + " --key a --where value.n --from-beginning -e")
+                            .err())
+                    .contains("the value is not a JSON object", "could not evaluate 3 records");
             assertThat(consume(topic + " --key a --until-time 1h")).isEmpty();
             assertThat(consume(topic + " --key a -e")).isEmpty();
         }
+        assertThat(consume("by-scan --where value>3&&headers.h=='x' --from-beginning -e"))
+                .containsExactly("4", "5");
         assertThat(consume("by-index --key a --offset -2 -e")).containsExactly("3", "5");
         assertThat(consume("by-index --key a --offset -9 -e")).containsExactly("1", "3", "5");
         assertThat(run("", "consume by-scan --key a --offset -2 -e").err()).contains("key.index=true");
@@ -615,6 +622,9 @@ class ProduceAndConsumeTest {
                 "consume t --from-time yesterday            | yesterday is not a time",
                 "consume t --from-time 1h --until-time 2h   | --from-time must be before",
                 "consume t --group g --offset 5             | braid groups reset",
+                "consume t --where total>1                  | a record has no field total",
+                "consume t --where key --group g            | --where cannot be combined",
+                "consume t --where key --share-group g      | --where cannot be combined",
                 "consume t --decode --no-decode             | --no-decode cannot be combined",
                 "produce t --value-schema orders            | --value-schema must be latest",
                 "consume t --schema-registry file:/schemas  | must be a list of http or https URLs",

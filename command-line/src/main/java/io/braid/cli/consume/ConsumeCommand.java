@@ -137,6 +137,14 @@ public final class ConsumeCommand extends ClientCommand {
             description = "Exit after reading the records that existed when the command started.")
     private boolean exitAtEnd;
 
+    @Option(
+            names = "--where",
+            paramLabel = "EXPRESSION",
+            description =
+                    "Print only the records whose decoded fields match a JMESPath condition, such as"
+                            + " \"value.total > 100 && key == 'c1'\". Skipped records that cannot be evaluated are counted on standard error.")
+    private Optional<String> where = Optional.empty();
+
     @Mixin
     private KeyOptions keys = new KeyOptions();
 
@@ -165,6 +173,11 @@ public final class ConsumeCommand extends ClientCommand {
             checkGroup(group.get(), range);
         }
         RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of()), builtIn));
+        Optional<WhereFilter> filter = where.map(
+                text -> new WhereFilter(text, registry.filterDecoder(options.settings(Map.of()), builtIn), console));
+        if (filter.isPresent()) {
+            printer = printer.only(filter.get()::matches);
+        }
         Map<String, String> settings = settings(range);
         ConsumerBuilder<byte[], byte[]> builder = consumer(options.reachable());
         options.warn(console, KafkaSettings.apply(settings, builder));
@@ -211,6 +224,8 @@ public final class ConsumeCommand extends ClientCommand {
                 reader.assign(selected, range);
                 reader.read(limit, bounded);
             }
+        } finally {
+            filter.ifPresent(WhereFilter::reportTotal);
         }
     }
 
@@ -280,6 +295,7 @@ public final class ConsumeCommand extends ClientCommand {
         rejectForShareGroup(group.isPresent(), "--group", "choose one type of group");
         rejectForShareGroup(!partitions.isEmpty(), "--partition", "the group assigns the partitions");
         rejectForShareGroup(keys.key().isPresent(), "--key", "the group would lose the records of other keys");
+        rejectForShareGroup(where.isPresent(), "--where", "the group would lose the other records");
         rejectForShareGroup(start.fromBeginning, "--from-beginning", reset);
         rejectForShareGroup(start.offset != null, "--offset", reset);
         rejectForShareGroup(start.fromMs != null, "--from-time", reset);
@@ -318,6 +334,9 @@ public final class ConsumeCommand extends ClientCommand {
         if (keys.key().isPresent()) {
             throw CliException.usage(
                     "--key cannot be combined with --group, which would skip the records of other keys");
+        }
+        if (where.isPresent()) {
+            throw CliException.usage("--where cannot be combined with --group, which would skip the other records");
         }
         if (range.needsStartLookup()) {
             throw CliException.usage("a group resumes at its committed offsets; to start at another offset or time,"

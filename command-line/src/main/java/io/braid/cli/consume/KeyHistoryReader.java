@@ -56,10 +56,12 @@ final class KeyHistoryReader {
     Optional<Rest> read(ReadRange range, long max, boolean exitAtEnd) {
         KeyQuery query = start(range);
         Set<Integer> ended = new HashSet<>();
+        boolean filtered = false;
         for (long left = max; left > 0; ) {
             KeyPage page;
             try {
-                page = index.apply(query.withLimits((int) Math.min(left, PAGE_RECORDS), query.maxBytes()));
+                page = index.apply(query.withLimits(
+                        filtered ? PAGE_RECORDS : (int) Math.min(left, PAGE_RECORDS), query.maxBytes()));
             } catch (InvalidConfigurationException e) {
                 return Optional.of(new Rest(query.position().orElseThrow(() -> e), left));
             } catch (TimeoutException e) {
@@ -71,9 +73,14 @@ final class KeyHistoryReader {
             for (KeyRecord record : page.records()) {
                 if (range.endsBefore(record.timestampMs())) {
                     ended.add(record.partition());
-                } else if (!ended.contains(record.partition())) {
-                    printer.print(toConsumed(record));
-                    left--;
+                } else if (left > 0 && !ended.contains(record.partition())) {
+                    ConsumerRecord<byte[], byte[]> consumed = toConsumed(record);
+                    if (printer.accepts(consumed)) {
+                        printer.print(consumed);
+                        left--;
+                    } else {
+                        filtered = true;
+                    }
                 }
             }
             printer.flush();

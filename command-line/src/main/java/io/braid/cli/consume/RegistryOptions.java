@@ -29,6 +29,8 @@ final class RegistryOptions {
             description = "Decode with this schema registry. Implies --decode.")
     private Optional<String> url = Optional.empty();
 
+    private boolean filters;
+
     private boolean explicit() {
         return decode || url.isPresent();
     }
@@ -59,8 +61,18 @@ final class RegistryOptions {
                 new RecordDecoder(new SchemaRegistry(NodeRuntime.SYSTEM, external.orElse(builtIn)), explicit()));
     }
 
+    /** Returns a decoder for a filter, which decodes even if the output is raw. */
+    RecordDecoder filterDecoder(Map<String, String> properties, BrokerRegistry builtIn) {
+        filters = true;
+        return new RecordDecoder(
+                new SchemaRegistry(
+                        NodeRuntime.SYSTEM,
+                        RegistrySettings.external(url, properties).orElse(builtIn)),
+                explicit());
+    }
+
     void removeUsed(Map<String, String> settings) {
-        if (enabled()) {
+        if (filters || enabled()) {
             RegistrySettings.removeFrom(settings);
         }
     }

@@ -137,6 +137,10 @@ class SchemasCommandTest {
         schemas("delete " + type + "-value");
         schemas("delete " + type + ".order");
         assertThat(consume(type + " --decode")).isEqualTo(line);
+        assertThat(consume(type + " --where value.order.count==3"))
+                .contains("tea")
+                .isNotEqualTo(line);
+        assertThat(consume(type + " --where value.order.count>3")).isEmpty();
     }
 
     @Test
