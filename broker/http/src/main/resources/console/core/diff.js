@@ -1,5 +1,6 @@
 /** Compares two texts line by line. Pure. */
 
+const CONTEXT_LINES = 3;
 const MAX_CELLS = 16_000_000; // 32 MB; a larger change is shown as one replacement
 
 /** @typedef {{ sign: '+' | '-' | ' ', text: string }} Line */
@@ -47,4 +48,21 @@ export function diffLines(before, after) {
   }
   const changed = align(left.slice(head, left.length - tail), right.slice(head, right.length - tail));
   return [...marked(' ', left.slice(0, head)), ...changed, ...marked(' ', left.slice(left.length - tail))];
+}
+
+/**
+ * Splits a diff into runs of lines. A run is `distant` if it has several lines, and none is near a change.
+ * @type {(lines: Line[]) => { distant: boolean, lines: Line[] }[]}
+ */
+export function hunks(lines) {
+  /** @type {ReturnType<typeof hunks>} */
+  const runs = [];
+  lines.forEach((line, at) => {
+    const distant = lines.slice(Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1).every(({ sign }) => sign === ' ');
+    if (runs.at(-1)?.distant !== distant) {
+      runs.push({ distant, lines: [] });
+    }
+    runs[runs.length - 1].lines.push(line);
+  });
+  return runs.map((run) => ({ ...run, distant: run.distant && run.lines.length > CONTEXT_LINES }));
 }

@@ -2,13 +2,14 @@
 import { a, button, component, div, h1, h2, label, li, option, p, pre, section, select, span, ul, useMemo, useState } from '../core/elements.js';
 import { go, link, relink, replace } from '../core/router.js';
 import { call } from '../core/api.js';
-import { diffLines } from '../core/diff.js';
+import { diffLines, hunks } from '../core/diff.js';
 import { plural } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { formatOf, referenceLines, registryUrl, textOf } from '../core/schemas.js';
 import { Confirmation } from '../parts/confirmation.js';
 import { FormDialog } from '../parts/dialog.js';
 import { fact } from '../parts/figures.js';
+import { colored, JsonView } from '../parts/json-view.js';
 import { CopyButton, loaded } from '../parts/states.js';
 import { RegisterSchema } from './register-schema.js';
 
@@ -23,13 +24,28 @@ const LINE_CLASSES = { '+': 'added', '-': 'removed', ' ': '' };
  */
 const comparedText = (version) => [...referenceLines(version).map((line) => `reference ${line}`), textOf(version)].join('\n');
 
+/** Collapses lines that are far from any change, so that a diff starts at its first change. */
+const Hunk = component((/** @type {ReturnType<typeof hunks>[0] & { json: boolean }} */ { distant, lines, json }) => {
+  const [expanded, setExpanded] = useState(false);
+  return [
+    distant && button({ type: 'button', class: 'quiet', 'aria-expanded': expanded, onClick: () => setExpanded(!expanded) }, `${expanded ? 'Hide' : 'Show'} ${plural(lines.length, 'unchanged line')}`),
+    (!distant || expanded) && lines.map(({ sign, text }) => span({ class: LINE_CLASSES[sign] }, `${sign} `, json ? colored(text) : text, '\n')),
+  ];
+});
+
+/** @param {Api.SchemaVersion} version */
+const isJson = ({ schemaType }) => schemaType !== 'PROTOBUF';
+
+/** @param {Api.SchemaVersion} version */
+const SchemaText = (version) => (isJson(version) ? JsonView({ key: version.id, text: textOf(version) }) : pre({ class: 'content', tabIndex: 0 }, textOf(version)));
+
 const Differences = component((/** @type {{ one: Api.SchemaVersion, other: Api.SchemaVersion }} */ { one, other }) => {
   const [older, newer] = one.version < other.version ? [one, other] : [other, one];
   const lines = useMemo(() => diffLines(comparedText(older), comparedText(newer)), [older, newer]);
   const [added, removed] = ['+', '-'].map((wanted) => plural(lines.filter(({ sign }) => sign === wanted).length, 'line'));
   return [
     p({ class: 'hint' }, `From version ${older.version} to ${newer.version}: ${added} added, ${removed} removed.`),
-    pre({ class: 'content diff', tabIndex: 0 }, lines.map(({ sign, text }) => span({ class: LINE_CLASSES[sign] }, `${sign} ${text}\n`))),
+    pre({ key: `${older.version} ${newer.version}`, class: 'content diff', tabIndex: 0 }, hunks(lines).map((hunk) => Hunk({ ...hunk, json: isJson(newer) }))),
   ];
 });
 
@@ -113,7 +129,7 @@ export const Subject = component((/** @type {{ name: string, query: Ui.Query }} 
         fact('Schema ID', one.id),
         config.data && fact('Compatibility', config.data.compatibilityLevel),
       ),
-      compare ? loaded(compared, (other) => Differences({ one, other })) : pre({ class: 'content', tabIndex: 0 }, textOf(one)),
+      compare ? loaded(compared, (other) => Differences({ one, other })) : SchemaText(one),
       References(one),
       dialog === 'register' && RegisterSchema({ base: one, onClose }),
       dialog === 'compatibility' && SetCompatibility({ subject: one.subject, current: config.data?.compatibilityLevel, reload: config.reload, onClose }),

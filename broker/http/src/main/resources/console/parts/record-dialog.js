@@ -6,6 +6,7 @@ import { indentJson } from '../core/json.js';
 import { useLoad } from '../core/load.js';
 import { preview } from './record-table.js';
 import { Dialog } from './dialog.js';
+import { JsonView } from './json-view.js';
 import { CopyButton, loaded } from './states.js';
 
 /** @import { Loaded } from '../core/load.js' */
@@ -48,6 +49,7 @@ const TextContent = component((/** @type {{ text: string, fileName: string }} */
   const [expanded, setExpanded] = useState(false);
   const formatted = indentJson(text);
   const shown = raw ? text : (formatted ?? text);
+  const visible = expanded ? shown : shown.slice(0, MAX_INITIAL_CHARS);
   return [
     div(
       { class: 'actions' },
@@ -55,7 +57,7 @@ const TextContent = component((/** @type {{ text: string, fileName: string }} */
       CopyButton({ text }),
       button({ type: 'button', class: 'quiet', onClick: () => download(text, fileName) }, 'Download'),
     ),
-    pre({ class: 'content', dir: 'auto', tabIndex: 0 }, expanded ? shown : shown.slice(0, MAX_INITIAL_CHARS)),
+    raw || formatted === undefined ? pre({ class: 'content', dir: 'auto', tabIndex: 0 }, visible) : JsonView({ key: fileName, text: visible }),
     !expanded && shown.length > MAX_INITIAL_CHARS && button({ type: 'button', onClick: () => setExpanded(true) }, `Show all ${count(shown.length)} characters`),
   ];
 });
