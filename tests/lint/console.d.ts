@@ -321,6 +321,27 @@ declare namespace Api {
     message: string;
   }
 
+  interface Erasure {
+    erasure: string;
+    state: string;
+    topic?: string;
+    prefix?: string;
+    keys?: number;
+    user: string;
+    requested: string;
+    starts?: string;
+    deadline: string;
+    ended?: string;
+    restored?: boolean;
+    locations: { location: string; state: string; ended?: string; obstacle?: string }[];
+    outOfReach: string;
+  }
+
+  interface Unevaluated extends Position {
+    records: number;
+    reason: string;
+  }
+
   interface RecordPage {
     records: TopicRecord[];
     next: Record<string, number>;
@@ -329,6 +350,7 @@ declare namespace Api {
     scannedBytes: number;
     scannedRecords: number;
     matchedRecords: number;
+    unevaluated?: Unevaluated;
     start: boolean;
     end: boolean;
   }

@@ -21,6 +21,7 @@ import { Access } from './pages/access.js';
 import { Shards } from './pages/shards.js';
 import { Balancer } from './pages/balancer.js';
 import { ObjectStorage } from './pages/storage.js';
+import { Erasures, Receipt } from './pages/erasures.js';
 import { Configuration } from './pages/configuration.js';
 import { Empty } from './parts/states.js';
 
@@ -38,6 +39,7 @@ const SECTIONS = [
   ['Shards', ['shards']],
   ['Balancer', ['balancer']],
   ['Storage', ['storage']],
+  ['Erasures', ['erasures']],
   ['Configuration', ['configuration']],
 ];
 
@@ -69,6 +71,8 @@ function page({ parts, query }) {
       return Balancer();
     case 'storage':
       return ObjectStorage();
+    case 'erasures':
+      return name === undefined ? Erasures({ query }) : Receipt({ key: name, id: name });
     case 'configuration':
       return Configuration({ query });
     default:

@@ -19,11 +19,12 @@ const FLUSH_MS = 150;
  * @param {(records: Api.TopicRecord[]) => void} callbacks.onRecords receives a few batches per second at most, oldest record first
  * @param {(page: Api.RecordPage) => void} callbacks.onStart receives the response with the latest records, before `onRecords` does
  * @param {(warnings: Api.ScanWarning[]) => void} callbacks.onWarnings receives all current warnings
+ * @param {(skipped: Api.Unevaluated) => void} callbacks.onUnevaluated receives the records that the expression has skipped since the previous call
  * @param {(state: 'open' | 'waiting') => void} callbacks.onState
  * @param {(failure: Failure) => void} callbacks.onFailure receives an error that is not retriable
  * @returns {() => string | undefined} a function that stops the stream and returns its position
  */
-export function streamRecords(topic, query, { count, whole, position }, { onStart, onRecords, onWarnings, onState, onFailure }) {
+export function streamRecords(topic, query, { count, whole, position }, { onStart, onRecords, onWarnings, onUnevaluated, onState, onFailure }) {
   /** @param {Ui.Params} extra */
   const recordsUrl = (extra) => url(['topics', topic, 'records'], { ...query, ...extra });
   const controller = new AbortController();
@@ -84,6 +85,7 @@ export function streamRecords(topic, query, { count, whole, position }, { onStar
       onState('open');
     };
     source.addEventListener('warnings', (event) => onWarnings(JSON.parse(event.data)));
+    source.addEventListener('unevaluated', (event) => onUnevaluated(JSON.parse(event.data)));
     source.addEventListener('position', (event) => {
       position = event.lastEventId;
     });

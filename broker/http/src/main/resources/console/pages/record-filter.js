@@ -1,4 +1,4 @@
-/** The form that selects records by start position, partition, key, value and header. */
+/** The form that selects records by start position, partition, key, value, header and expression. */
 import { button, component, details, form, input, label, option, select, summary, useState } from '../core/elements.js';
 import { go, link } from '../core/router.js';
 import { fieldsOf } from '../core/form.js';
@@ -46,7 +46,7 @@ export const RecordFilter = component((/** @type {{ topic: Api.Topic, query: Ui.
       go(link(['topics', topic.name], { ...query, from: selected }));
     }
   };
-  const filters = [query.partition, query.key, query.value, query.header].filter(Boolean).length;
+  const filters = [query.partition, query.key, query.value, query.header, query.where].filter(Boolean).length;
   return form(
     { class: 'bar filter', role: 'search', onSubmit },
     label('Start from', select({ value: mode, onChange: (event) => selectMode(event.currentTarget.value) }, START_MODES.map(([value, name]) => option({ value }, name)))),
@@ -66,6 +66,11 @@ export const RecordFilter = component((/** @type {{ topic: Api.Topic, query: Ui.
       ),
       label('Value contains', input({ name: 'value', defaultValue: query.value, size: 14, spellcheck: false })),
       label('Header', input({ name: 'header', defaultValue: query.header, size: 14, placeholder: 'name:text', spellcheck: false })),
+      label(
+        { class: 'where', title: 'A JMESPath condition on value, key, headers, partition, offset and timestamp' },
+        'Where',
+        input({ name: 'where', defaultValue: query.where, placeholder: "value.total > 100 && value.status == 'paid'", spellcheck: false, autocapitalize: 'off' }),
+      ),
     ),
     button({ type: 'submit' }, 'Apply'),
     failure && ErrorMessage({ failure }),

@@ -7,7 +7,7 @@ import { useLoad } from '../core/load.js';
 import { RecordDialog } from '../parts/record-dialog.js';
 import { DownloadLink, RecordTable } from '../parts/record-table.js';
 import { ProduceCommand } from '../parts/client-command.js';
-import { ScanWarnings } from '../parts/scan-warnings.js';
+import { ScanWarnings, Unevaluated } from '../parts/scan-warnings.js';
 import { Empty, loaded } from '../parts/states.js';
 import { RecordFilter } from './record-filter.js';
 import { Tail } from './tail.js';
@@ -18,18 +18,18 @@ const PAGE_SIZE = 50;
 const MAX_PREVIEW_BYTES = 600;
 
 /** @param {Ui.Query} query */
-const toApiParams = ({ partition, from, key, keyAs, value, header }) => ({ partition, from, key, keyAs, value, header, payload: true, as: 'text', maxValue: MAX_PREVIEW_BYTES });
+const toApiParams = ({ partition, from, key, keyAs, value, header, where }) => ({ partition, from, key, keyAs, value, header, where, payload: true, as: 'text', maxValue: MAX_PREVIEW_BYTES });
 
 /** @param {Ui.Query} query */
-const isFiltered = ({ key, value, header }) => Boolean(key || value || header);
+const isFiltered = ({ key, value, header, where }) => Boolean(key || value || header || where);
 
 /** @param {Api.RecordPage} page */
-function searchSummary({ records, scannedRecords, scannedBytes, start, end, warnings }) {
+function searchSummary({ records, scannedRecords, scannedBytes, start, end, warnings, unevaluated }) {
   const last = records.at(-1);
   const excluded = [!start && 'earlier', !end && 'later'].filter(Boolean).join(' and ');
   return [
     `Found ${plural(records.length, 'record')} in ${count(scannedRecords)} searched (${bytes(scannedBytes)})${last ? `, up to ${timestamp(last.timestamp)}` : ''}. `,
-    excluded ? `This page does not cover ${excluded} records.` : `The search is ${warnings ? 'incomplete' : 'complete'}.`,
+    excluded ? `This page does not cover ${excluded} records.` : `The search is ${warnings || unevaluated ? 'incomplete' : 'complete'}.`,
   ];
 }
 
@@ -41,6 +41,7 @@ const RecordPage = component((/** @type {{ topic: Api.Topic, query: Ui.Query, hr
   return loaded(list, (page) => [
     isFiltered(query) && p({ class: 'hint', role: 'status' }, searchSummary(page)),
     ScanWarnings(page.warnings),
+    Unevaluated(page.unevaluated, hrefOf),
     page.records.length === 0 && !page.end && !isFiltered(query) && p({ class: 'hint' }, 'This part of the log has no records to show. Continue with the next page.'),
     page.records.length === 0 && page.end && !page.warnings && Empty({ title: isFiltered(query) ? 'No matching records after this position' : 'No records after this position' }),
     page.records.length > 0 && RecordTable({ records: page.records, hrefOf, topic }),

@@ -4,7 +4,7 @@ import { relink } from '../core/router.js';
 import { count, plural } from '../core/format.js';
 import { streamRecords } from '../core/stream.js';
 import { DownloadLink, RecordTable } from '../parts/record-table.js';
-import { ScanWarnings } from '../parts/scan-warnings.js';
+import { ScanWarnings, Unevaluated } from '../parts/scan-warnings.js';
 import { ErrorMessage } from '../parts/states.js';
 
 /** @import { Failure } from '../core/api.js' */
@@ -45,6 +45,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
   const [state, setState] = useState(/** @type {keyof typeof STATES} */ ('loading'));
   const [failure, setFailure] = useState(/** @type {Failure | undefined} */ (undefined));
   const [warnings, setWarnings] = useState(/** @type {Api.ScanWarning[]} */ ([]));
+  const [unevaluated, setUnevaluated] = useState(/** @type {Api.Unevaluated | undefined} */ (undefined));
   const [paused, setPaused] = useState(false);
   const position = useRef(/** @type {string | undefined} */ (undefined));
   const initialRecords = filtered ? INITIAL_FILTERED_RECORDS : INITIAL_RECORDS;
@@ -58,6 +59,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
     const stop = streamRecords(topic.name, query, start, {
       onStart: (page) => {
         setInitial(page);
+        setUnevaluated(page.unevaluated);
         setSeen(page.matchedRecords - page.records.length);
       },
       onRecords: (batch) => {
@@ -65,6 +67,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
         setSeen((old) => old + batch.length);
       },
       onWarnings: setWarnings,
+      onUnevaluated: (more) => setUnevaluated((old) => (old ? { ...old, records: old.records + more.records } : more)),
       onState: setState,
       onFailure: setFailure,
     });
@@ -86,6 +89,7 @@ export const Tail = component((/** @type {TailProps} */ { topic, query, filtered
     ),
     filtered && initial && SearchExtent(initial, indexed),
     ScanWarnings(warnings),
+    Unevaluated(unevaluated, hrefOf),
     !filtered && idle && !empty && initial?.start === false && p({ class: 'hint' }, 'There are no recent records. ', a({ href: relink({ from: 'earliest' }) }, 'Read from the earliest record')),
     empty && emptyState,
     idle && !empty && p({ class: 'hint' }, filtered ? 'None of these records match the filter. New matches will appear here.' : 'New records will appear here.'),

@@ -111,6 +111,7 @@ export const Topic = component((/** @type {{ name: string, tab?: string, query: 
         writable && button({ type: 'button', class: 'primary', 'data-key': 'w', onClick: () => go(link(parts, { ...state, write: 1 })) }, 'Produce record'),
         writable && button({ type: 'button', onClick: () => go(link(parts, { ...state, trim: 1 })) }, 'Delete records'),
         topic.data && !topic.data.internal && button({ type: 'button', onClick: () => go(link(parts, { ...state, remove: 1 })) }, 'Delete topic'),
+        writable && button({ type: 'button', onClick: () => go(link(['erasures'], { create: 1, topic: name })) }, 'Erase data'),
       ),
     ),
     loaded(topic, (data) => [

@@ -26,8 +26,11 @@ export const Dialog = component((/** @type {DialogProps} */ { title, actions, on
       class: kind,
       'aria-label': title,
       onCancel: (event) => {
-        event.preventDefault();
-        onClose();
+        // A dismissed file picker also sends this event.
+        if (event.target === ref.current) {
+          event.preventDefault();
+          onClose();
+        }
       },
       onMouseDown: (event) => event.target === ref.current && onClose(),
     },

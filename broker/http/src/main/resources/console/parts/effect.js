@@ -5,9 +5,9 @@ import { FormDialog } from './dialog.js';
 
 /**
  * Opens a dialog above the current one. Leaving the page cancels it.
- * @type {(action: string, subject: string, effect: Api.Effect) => Promise<boolean>}
+ * @type {(action: string, subject: string, effect: Api.Effect, details?: Ui.Child) => Promise<boolean>}
  */
-const confirmed = (action, subject, { text }) =>
+export const confirmed = (action, subject, { text }, details) =>
   new Promise((resolve) => {
     const root = document.body.appendChild(document.createElement('div'));
     /** @param {boolean} result */
@@ -19,7 +19,7 @@ const confirmed = (action, subject, { text }) =>
     };
     const cancel = () => finish(false);
     addEventListener('hashchange', cancel);
-    const content = [p(strong({ class: 'name', dir: 'auto' }, subject)), p({ class: 'notice' }, `This ${text}.`)];
+    const content = [p(strong({ class: 'name', dir: 'auto' }, subject)), p({ class: 'notice' }, `This ${text}.`), details];
     render(FormDialog({ title: `${action}?`, label: action, danger: true, onClose: cancel, onSubmit: async () => finish(true) }, content), root);
   });
 

@@ -180,6 +180,15 @@ final class Browser implements AutoCloseable {
         driver.switchTo().activeElement().sendKeys(keys);
     }
 
+    /** Chooses a file in the form field whose label starts with the given text. */
+    void upload(String label, Path file) {
+        await(
+                "the field " + label,
+                "const field = findField(arguments[0]); field?.focus(); return Boolean(field);",
+                label);
+        driver.switchTo().activeElement().sendKeys(file.toString());
+    }
+
     /** Selects the option that starts with the given text. */
     void select(String label, String option) {
         await(

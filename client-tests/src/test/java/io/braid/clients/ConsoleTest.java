@@ -1,5 +1,7 @@
 package io.braid.clients;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -341,6 +343,10 @@ class ConsoleTest {
         browser.click("0:0");
         browser.awaitText("Value, decoded with Avro schema 1");
         browser.screenshot("decoded record 1280");
+
+        browser.go("topics/encoded?from=earliest&where=value.count%3E2");
+        awaitRows("0:0");
+        browser.awaitText("offset 1: cannot decode the value: the schema registry does not have schema 9");
     }
 
     @Test
@@ -849,6 +855,130 @@ class ConsoleTest {
             browser.awaitTexts("tbody tr", "shared/a Avro 1 1");
             browser.load("about:blank"); // stops the page's requests before the node stops
         }
+    }
+
+    @Test
+    void anExpressionFiltersLiveRecordsAndCountsTheUnreadableOnes() throws Exception {
+        write("sales", "k", "{\"total\": 5}", "{\"total\": 500}", "not JSON");
+        browser.go("topics/sales");
+        browser.type("Where", "value.total > 100", Keys.ENTER);
+        awaitRows("0:1");
+        browser.awaitText("skipped 1 record that it could not evaluate. At partition 0, offset 2");
+
+        write("sales", "k", "{", "{\"schema\": null, \"payload\": {\"total\": 101}}");
+        awaitRows("0:4", "0:1");
+        browser.awaitText("skipped 2 records");
+        checkLayout("where");
+
+        browser.type("Where", "total > 100", Keys.ENTER);
+        browser.awaitText("a record has no field total");
+    }
+
+    private void checkLayout(String name) throws Exception {
+        for (int width : new int[] {360, 1280}) {
+            browser.resize(width);
+            browser.awaitFitting(width);
+            browser.screenshot(name + " " + width);
+        }
+        assertThat(browser.unnamedControls()).isEmpty();
+    }
+
+    @Test
+    void jsonHasColorsAndFolds() throws Exception {
+        write("nested", "k", "{\"id\":9007199254740993,\"items\":[{\"ok\":true},[]],\"note\":\"a\\\": {\"}");
+        browser.go("topics/nested?record=0:0");
+        browser.awaitTexts(".json-scalar", "9007199254740993", "true");
+        browser.awaitTexts(".json-string", "\"a\\\": {\"");
+
+        browser.run("document.querySelectorAll('.fold')[1].focus()");
+        browser.press(Keys.ENTER);
+        browser.awaitText("\"items\": [ … ], \"note\"");
+        checkLayout("json");
+        browser.press(Keys.ENTER);
+        browser.awaitText("\"items\": [ { \"ok\": true }, [] ],");
+    }
+
+    @Test
+    void aSchemaDiffStartsAtTheChange() throws Exception {
+        String fields = String.join(
+                "",
+                IntStream.range(0, 50)
+                        .mapToObj(i -> "{'name': 'f" + i + "', 'type': 'int'},")
+                        .toList());
+        for (String type : List.of("int", "long")) {
+            String schema = "{'type': 'record', 'name': 'Wide', 'fields': [" + fields + "{'name': 'last', 'type': '"
+                    + type + "'}]}";
+            send("POST", "../subjects/wide/versions", "{'schema': '" + schema.replace("'", "\\'") + "'}");
+        }
+
+        browser.go("schemas/wide?compare=1");
+        browser.awaitTexts(".diff .added", "+ \"type\": \"long\"");
+        assertThat(
+                        browser.run(
+                                "return document.querySelector('.added').getBoundingClientRect().bottom + scrollY < innerHeight"))
+                .isEqualTo(true);
+        checkLayout("diff");
+        browser.click("Show 203 unchanged lines");
+        browser.awaitText("\"name\": \"f0\"");
+    }
+
+    @Test
+    void erasuresHaveAPreviewAndAReceipt(@TempDir Path folder) throws Exception {
+        send("POST", "topics", "{'name': 'people.a', 'settings': {'key.index': true}}");
+        write("people.a", "zoë", "secret");
+        write("people.a", "bob", "kept");
+        write("people.b", "k", "v");
+        String csv = "Name;ID\r\n\"Doe; Z\"; zoë\r\nBond;=\"007\"\r\n;\r\n";
+        browser.go("topics/people.a");
+        browser.click("Erase data");
+        browser.type("Keys", " ");
+        browser.click("Preview");
+        browser.awaitText("There are no keys");
+        browser.type("Keys", "[9007199254740993]");
+        browser.click("Preview");
+        browser.awaitTexts("dialog pre", "\"9007199254740993\"");
+        browser.click("Cancel");
+        assertThat(send("GET", "erasures", "")).doesNotContain("people");
+
+        browser.select("Scope", "Keys from a file");
+        browser.upload("File", Files.writeString(folder.resolve("latin.csv"), csv, ISO_8859_1));
+        browser.click("Preview");
+        browser.awaitText("latin.csv is not valid Unicode text");
+        browser.run("findField('File').dispatchEvent(new Event('cancel', { bubbles: true }))");
+        browser.upload("File", Files.writeString(folder.resolve("keys.csv"), "\uFEFF" + csv, UTF_16LE));
+        browser.click("Preview");
+        browser.awaitText("Row 1 has too many columns");
+        checkLayout("erase form");
+        browser.type("Column", "id", Keys.ENTER);
+        browser.awaitTexts("dialog pre", "\"zoë\" \"007\"");
+        checkLayout("erase preview");
+        browser.click("Erase permanently");
+        browser.awaitText("Braid cannot reach bucket versions");
+        browser.awaitText("replicas");
+        checkLayout("receipt");
+        assertThat(send("GET", "topics/people.a/records?decode=false&key=zo%C3%AB", ""))
+                .doesNotContain("secret");
+        assertThat(send("GET", "topics/people.a/records?decode=false&key=bob", ""))
+                .contains("kept");
+
+        erase("An entire topic", "Topic", "people.a");
+        assertThat(send("GET", "topics?contains=people", ""))
+                .contains("people.b")
+                .doesNotContain("people.a");
+        erase("All topics", "Prefix", "people.");
+        assertThat(send("GET", "topics?contains=people", "")).doesNotContain("people.b");
+        browser.click("Erasures");
+        browser.awaitTexts("tbody tr > :nth-child(2)", "people.*", "people.a", "2 keys of people.a");
+        checkLayout("erasures");
+    }
+
+    private void erase(String scope, String field, String name) {
+        browser.go("erasures?create=1");
+        browser.select("Scope", scope);
+        browser.type(field, name, Keys.ENTER);
+        browser.awaitText("cannot be undone");
+        browser.click("Erase permanently");
+        browser.awaitText("Download the receipt");
     }
 
     @Test

@@ -1,0 +1,60 @@
+/** The form that erases a topic, a prefix or keys after a preview. Keys never appear in the address, which the browser's history keeps. */
+import { component, input, label, option, p, pre, select, textarea, useState } from '../core/elements.js';
+import { link, replace } from '../core/router.js';
+import { call, url } from '../core/api.js';
+import { plural, sentence } from '../core/format.js';
+import { parseKeys, readText } from '../core/key-file.js';
+import { FormDialog } from '../parts/dialog.js';
+import { confirmed } from '../parts/effect.js';
+
+const SCOPES = [['keys', 'Keys of a topic'], ['file', 'Keys from a file'], ['topic', 'An entire topic'], ['prefix', 'All topics with a prefix']];
+const PREVIEW_KEYS = 5;
+
+/** @type {(title: string, name: string) => Ui.Node} */
+const Checkbox = (title, name) => label({ class: 'check' }, input({ type: 'checkbox', name }), title);
+
+/** @param {string[]} keys */
+const KeyPreview = (keys) => [
+  p({ class: 'hint' }, 'Keys match byte for byte. Check that they were read correctly:'),
+  pre({ class: 'content' }, keys.slice(0, PREVIEW_KEYS).map((key) => JSON.stringify(key)).join('\n'), keys.length > PREVIEW_KEYS && `\nand ${plural(keys.length - PREVIEW_KEYS, 'more key')}`),
+];
+
+export const Erase = component((/** @type {{ topic?: string, onClose: () => void }} */ { topic, onClose }) => {
+  const [scope, setScope] = useState('keys');
+  const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
+  const hasKeys = scope === 'keys' || scope === 'file';
+  /** @param {Record<string, string>} fields */
+  const onSubmit = async ({ target, text = '', column = '', exact, base64, deadline }) => {
+    const keys = hasKeys ? parseKeys(scope === 'file' && file ? await readText(file) : text, { column: column.trim(), exact: Boolean(exact) }) : undefined;
+    if (keys?.length === 0) {
+      throw new Error('There are no keys, so nothing was erased.');
+    }
+    const body = {
+      [scope === 'prefix' ? 'prefix' : 'topic']: target.trim(),
+      keys: keys?.map((key) => (base64 ? { base64: key } : key)),
+      deadline: deadline.trim() || undefined,
+    };
+    /** @type {Api.Effect & { warnings: string[] }} */
+    const effect = await call('POST', url(['erasures'], { dryRun: true }), { body });
+    if (await confirmed('Erase permanently', target, effect, [effect.warnings.map((warning) => p({ class: 'notice' }, sentence(warning))), keys && KeyPreview(keys)])) {
+      /** @type {Api.Erasure} */
+      const { erasure } = await call('POST', url(['erasures']), { body });
+      replace(link(['erasures', erasure]));
+    }
+  };
+  return FormDialog(
+    { title: 'Erase data', label: 'Preview', onSubmit, onClose },
+    p('An erasure removes records from all replicas, backups and standbys. No restore can undo it.'),
+    label('Scope', select({ value: scope, onChange: (event) => setScope(event.currentTarget.value) }, SCOPES.map(([value, name]) => option({ value }, name)))),
+    label(scope === 'prefix' ? 'Prefix' : 'Topic', input({ name: 'target', defaultValue: topic, required: true, spellcheck: false, autocomplete: 'off' })),
+    scope === 'keys' && label('Keys, one per line', textarea({ name: 'text', rows: 4, required: true, spellcheck: false, autocomplete: 'off' })),
+    scope === 'file' && label('File: one key per line, CSV or a JSON array', input({ type: 'file', required: true, onChange: (event) => setFile(event.currentTarget.files?.[0]) })),
+    hasKeys && [
+      label('Column', input({ name: 'column', placeholder: 'its header, if the keys are in a table', spellcheck: false })),
+      Checkbox('Each line is exactly one key', 'exact'),
+      Checkbox('Decode the keys from base64', 'base64'),
+      p({ class: 'hint' }, 'Enter keys as they are stored, not as the console decodes them. Binary keys, such as those with a schema, require base64.'),
+    ],
+    label('Deadline', input({ name: 'deadline', placeholder: "optional, such as 25d", spellcheck: false })),
+  );
+});
