@@ -10,6 +10,7 @@ import io.braid.image.TopicImage;
 import io.braid.log.erase.BatchEraser;
 import io.braid.log.erase.ErasedRecords;
 import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -139,6 +140,14 @@ public final class ErasureIndex {
                         .mapToLong(target -> target.endOffset(partition))
                         .max()
                         .orElse(0);
+    }
+
+    /** Returns the offset from which no active erasure affects a row's partition. */
+    long endOffset(PartitionTable table, int row) {
+        return tables().byTopic.isEmpty()
+                ? 0
+                : records(0, Long.MAX_VALUE)
+                        .endOffset(new Uuid(table.topicIdMsb(row), table.topicIdLsb(row)), table.partition(row));
     }
 
     /** Returns whether a topic may hold erased dead letters, which only the {@link #eraser} recognizes. */

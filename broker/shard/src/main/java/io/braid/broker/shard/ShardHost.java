@@ -117,6 +117,7 @@ final class ShardHost implements TransactionParticipant.Host {
         this.following = new ReplicaFollowing(this, log, replica, notifier, context.counters());
         this.openTransactions = context.transactionLimit().open();
         replica.limitTransactions(openTransactions);
+        replica.useErasedEnds(row -> context.erasures().endOffset(log.partitions(), row));
         this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
         FollowedDeletions followed = new FollowedDeletions(this, replica, context);
         this.deletions =

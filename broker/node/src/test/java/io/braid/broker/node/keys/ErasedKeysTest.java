@@ -146,6 +146,23 @@ class ErasedKeysTest {
                 .isZero();
     }
 
+    /** An unclean election leaves this state: the log ends below the erasure's end offset. */
+    @Test
+    void laterRecordSurvivesIfTheLogHasLostErasedOffsets() throws Exception {
+        create("lossy", Map.of("key.index", "true"));
+        try (var producer = node.producer()) {
+            batch(producer, "lossy", "bob=1", "ann=BEFORE-LOSS");
+            erase("lossy", "ann", ErasureTarget.Kind.KEYS, "lossy", LATER, 7);
+            batch(producer, "lossy", "ann=new");
+        }
+        assertThat(history("lossy", "ann")).containsExactly(7L);
+        assertThat(dequeue("lossy", 3)).contains("1", "new");
+
+        metadata.move("lossy", 0);
+
+        assertThat(consume("lossy", "read_committed")).containsExactly("0:1", "7:new");
+    }
+
     @Test
     void deadLettersAreErasedByTheirSourceAndKey() throws Exception {
         create("letters", Map.of("key.index", "true"));
@@ -185,8 +202,14 @@ class ErasedKeysTest {
     /** @param key null to erase the topic {@code scope} */
     private static void erase(String scope, String key, ErasureTarget.Kind kind, String topic, long deadlineMs)
             throws Exception {
+        erase(scope, key, kind, topic, deadlineMs, TieredTopics.offset(admin, topic, OffsetSpec.latest()));
+    }
+
+    private static void erase(
+            String scope, String key, ErasureTarget.Kind kind, String topic, long deadlineMs, long endOffset)
+            throws Exception {
         long id = IDS.incrementAndGet();
-        var end = new ErasureTarget.End(0, TieredTopics.offset(admin, topic, OffsetSpec.latest()));
+        var end = new ErasureTarget.End(0, endOffset);
         Erasure erasure = new Erasure(
                 new Erasure.Request(
                         id, TopicScope.topic(scope), key == null ? 0 : 1, "", System.currentTimeMillis(), deadlineMs),

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -61,6 +62,8 @@ public final class ShardReplica {
 
     /** The LSN beyond which a leader does not commit while a restore point is cut. */
     private long commitLimit = Long.MAX_VALUE;
+
+    private IntToLongFunction erasedEnds = row -> 0;
 
     private long appendedBatches;
     private long appendedRecords;
@@ -260,7 +263,21 @@ public final class ShardReplica {
         if (aborts) {
             copies().abortTransactions(row, nowMs);
         }
+        skipErasedOffsets(append, row, nowMs);
         staging.stage(append, row, leader.leaderEpoch(), leader.leaderEpoch() + moved.epochOffset(row));
+    }
+
+    /** Fills the offsets that an unclean election has lost with an empty batch, if an erasure would remove new records there. */
+    private void skipErasedOffsets(PartitionAppend append, int row, long nowMs) throws IOException {
+        long lost = erasedEnds.applyAsLong(row) - store.partitions().nextOffset(row);
+        if (lost > 0 && lost <= Integer.MAX_VALUE) {
+            long timestampMs =
+                    BatchHeader.maxTimestamp(append.batch(), append.batch().position());
+            ByteBuffer empty = ByteBuffer.allocate(BatchHeader.SIZE);
+            BatchHeader.write(empty, 0, BatchHeader.SIZE, 0, 0, lost - 1, -1, timestampMs, 0);
+            appendStaged(nowMs);
+            appendToEach(new int[] {row}, 0, 1, empty, nowMs);
+        }
     }
 
     /**
@@ -344,6 +361,11 @@ public final class ShardReplica {
     /** See {@link MovedPartitions#isWritable}. */
     public boolean isWritable(Uuid topicId, int partition) {
         return moved.isWritable(topicId, partition);
+    }
+
+    /** Sets the source of each row's offset below which active erasures remove records. */
+    public void useErasedEnds(IntToLongFunction byRow) {
+        erasedEnds = byRow;
     }
 
     /** Limits the transactions that {@link #append} opens. */
@@ -490,12 +512,11 @@ public final class ShardReplica {
      */
     public void appendTransactionMarkers(int[] rows, ByteBuffer end, long nowMs) throws IOException {
         for (int from = 0; from < rows.length; from += MAX_ENDS) {
-            appendTransactionMarkers(rows, from, Math.min(rows.length, from + MAX_ENDS), end, nowMs);
+            appendToEach(rows, from, Math.min(rows.length, from + MAX_ENDS), end, nowMs);
         }
     }
 
-    private void appendTransactionMarkers(int[] rows, int from, int to, ByteBuffer template, long nowMs)
-            throws IOException {
+    private void appendToEach(int[] rows, int from, int to, ByteBuffer template, long nowMs) throws IOException {
         staging.startEpochIfNew(leader.leaderEpoch());
         int size = template.remaining();
         ByteBuffer batches = ByteBuffer.allocate((to - from) * size);
@@ -515,7 +536,8 @@ public final class ShardReplica {
             if (committed) {
                 commit.onCommittedImmediately(rows[from + i], CommitListener.ENOUGH_BYTES);
             } else {
-                commit.onBatch(staging.entries().lsn(others + i), rows[from + i], offsets[i], offsets[i] + 1, size);
+                long end = BatchHeader.lastOffset(batches, i * size) + 1;
+                commit.onBatch(staging.entries().lsn(others + i), rows[from + i], offsets[i], end, size);
             }
         }
     }
