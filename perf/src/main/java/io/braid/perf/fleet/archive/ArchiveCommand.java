@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             UploadCommand.class,
             SizeCommand.class,
             ReplaceCommand.class,
-            RestoreTopicCommand.class
+            RestoreTopicCommand.class,
+            EraseCommand.class
         })
 public final class ArchiveCommand {}
