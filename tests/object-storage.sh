@@ -3,8 +3,9 @@
 #   contract  the tests that every object store must pass
 #   node      a node with wrong settings, tiering, kill -9, backup and restore (needs kcat)
 #   download  the benchmark of restoring one topic of 100,000 (needs 3 GB)
+#   erasure   erasures on three nodes, a standby and a restored cluster (needs Python and Go)
 # Runs the first two parts by default. Installs SeaweedFS from conda-forge into SEAWEEDFS with micromamba.
-# Uses 20 ports from BASE. MVN overrides the Maven command.
+# Uses 20 ports from BASE, or 60 for erasure. MVN overrides the Maven command.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 braid=$root/bin/braid
@@ -17,6 +18,7 @@ export BRAID_BOOTSTRAP=127.0.0.1:$((port + 10)) BRAID_HEAP=${BRAID_HEAP:-256m}
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-s3.XXXXXX")
 server='' node=''
 cleanup() {
+  cat "$work"/*/[0-9].pid 2> /dev/null | xargs -r kill -9 || true
   for pid in $node $server; do kill -9 "$pid" && wait "$pid"; done 2> /dev/null || true
   rm -rf "$work"
 }
@@ -162,6 +164,9 @@ download() {
   "$braid" perf archive restore --data "$work" "${settings[@]}"
 }
 
+# shellcheck source=tests/erasure/run.sh
+. "$root/tests/erasure/run.sh"
+
 start_server
 [ $# -gt 0 ] || set -- contract node
 for part in "$@"; do
@@ -169,6 +174,7 @@ for part in "$@"; do
     contract) contract ;;
     node) wrong_settings; tiering; backup_and_restore ;;
     download) download ;;
+    erasure) erasure ;;
     *) fail "unknown part $part" ;;
   esac
 done

@@ -25,6 +25,7 @@ for_each_step() {
   $step chaos-standby light_chaos --scenario standby --minutes 3 --seed "$seed"
   $step mirror tests/mirror.sh
   for name in 2.4.1 4.3.1; do $step "mirror-kafka-$name" tests/mirror-sources.sh "$name"; done
+  $step erasure without_c2 tests/object-storage.sh erasure
   $step upgrades tests/releases.sh
   $step peer-security tests/peer-security.sh
   $step streams tests/streams.sh
