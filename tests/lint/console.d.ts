@@ -240,6 +240,7 @@ declare namespace Api {
     internal?: boolean;
     records?: number;
     bytes?: number;
+    totalsAgeMs?: number;
     keyIndex?: KeyIndex;
     settings: Setting[];
   }
@@ -257,6 +258,7 @@ declare namespace Api {
     partitions?: number;
     records?: number;
     bytes?: number;
+    totalsAgeMs?: number;
   };
 
   interface TopicPage extends Page {

@@ -2,7 +2,7 @@
 import { a, button, component, div, h1, nav, p, span, strong, useEffect, useState } from '../core/elements.js';
 import { close, go, link, replace } from '../core/router.js';
 import { call, url } from '../core/api.js';
-import { bytes, count, plural } from '../core/format.js';
+import { bytes, count, duration, plural } from '../core/format.js';
 import { useLoad } from '../core/load.js';
 import { withUnit } from '../core/units.js';
 import { toast } from '../parts/toast.js';
@@ -48,7 +48,7 @@ const DeleteTopic = ({ topic, onClose }) =>
     p(strong({ class: 'name' }, topic.name)),
     p(
       topic.view === undefined
-        ? `This permanently deletes ${plural(topic.partitions, 'partition')} with ${topic.records === undefined ? 'all records' : plural(topic.records, 'record')} (${bytes(topic.bytes)}), and the offsets that consumer groups have committed for the topic.`
+        ? `This permanently deletes ${plural(topic.partitions, 'partition')} with ${topic.records === undefined || topic.totalsAgeMs !== undefined ? 'all records' : `${plural(topic.records, 'record')} (${bytes(topic.bytes)})`}, and the offsets that consumer groups have committed for the topic.`
         : 'This topic is a view and stores no records. Its source topics are not affected.',
     ),
   );
@@ -75,6 +75,7 @@ const Facts = (topic, schemas) =>
     fact('Replication factor', count(topic.replicationFactor)),
     topic.records !== undefined && fact('Records', count(topic.records)),
     topic.bytes !== undefined && fact('Size', bytes(topic.bytes)),
+    topic.totalsAgeMs !== undefined && fact('Counted', `${duration(topic.totalsAgeMs)} ago`),
     topic.view === undefined && Retention(topic),
     topic.keyIndex && fact('Key index', keyIndexText(topic.keyIndex)),
     SchemaFact('Key schema', schemas.key),
