@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayInputStream;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
 /** Runs the admitted requests of all HTTP listeners, from routing to the response. Thread-safe. */
 public final class Dispatcher implements AutoCloseable {
     private static final int MAX_SECONDS = 45;
+
+    /** The routes that use POST to read. */
+    private static final Set<String> KEY_READS = Set.of("/v1/topics/{topic}/history", "/v1/topics/{topic}/latest");
+
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
 
     private final Gateway gateway;
@@ -75,6 +80,7 @@ public final class Dispatcher implements AutoCloseable {
         private final Client client;
         private final CompletableFuture<Void> undelivered = new CompletableFuture<>();
         private boolean onLoop;
+        private boolean readsKeys;
         private volatile boolean polls;
 
         Admitted(Exchange exchange, Request request, Admission admission) {
@@ -115,6 +121,7 @@ public final class Dispatcher implements AutoCloseable {
                 Call call = new Call(
                         request, match.path(), query, client, admission.memory(), this::readBody, this::startLongPoll);
                 onLoop = route.onLoop().test(query);
+                readsKeys = KEY_READS.contains(route.template());
                 return onLoop && request.peer().loop().inEventLoop()
                         ? admission.run(route, call)
                         : CompletableFuture.completedFuture(call)
@@ -149,6 +156,10 @@ public final class Dispatcher implements AutoCloseable {
         /** Charges a response to the memory budget until it is sent. Never rejects the response to a write. */
         private Response reserve(Response built) {
             Response response = polls ? ifValid(built) : built;
+            if (readsKeys) {
+                admission.memory().resize(response.bodyBytes());
+                return response;
+            }
             if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
                 admission.memory().force(response.bodyBytes());
                 return response;

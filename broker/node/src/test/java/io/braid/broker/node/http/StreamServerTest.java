@@ -1,6 +1,7 @@
 package io.braid.broker.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.http.Exchange;
@@ -119,5 +120,23 @@ class StreamServerTest {
         readUntil(sendHttp2("/v1/admit", HttpLimits.MAX_HTTP2_STREAMS + 1), "\0\0\4\3\0"); // RST_STREAM
 
         assertThat(exchanges).hasSize(HttpLimits.MAX_HTTP2_STREAMS);
+    }
+
+    @Test
+    void unreadControlFramesCloseOnlyTheirConnection() throws Exception {
+        Socket other = sendHttp2("/v1/admit", 1);
+        Exchange waiting = exchanges.take();
+        Socket stalled = sendHttp2("/v1/admit", 1);
+        byte[] pings = "\0\0\10\6\0\0\0\0\0pingpong".repeat(1000).getBytes(StandardCharsets.ISO_8859_1);
+
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < 4000; i++) { // exceeds the buffers of both sockets
+                        stalled.getOutputStream().write(pings);
+                    }
+                })
+                .isInstanceOf(IOException.class);
+
+        waiting.respond(Response.json(Map.of("alive", true)));
+        readUntil(other, "alive");
     }
 }
