@@ -74,7 +74,9 @@ final class StreamListener implements AutoCloseable {
             return Optional.empty();
         }
         TokenVerifier verifier = new TokenVerifier(node.runtime()::wallMs, this::exists);
-        repeat(new IssuerKeyFile(Path.of(file), verifier)::reload);
+        IssuerKeyFile keys = new IssuerKeyFile(Path.of(file), verifier);
+        repeat(keys::reload);
+        node.metrics().gauges().bind(NodeGauges.Labeled.SECURITY_GAPS, "token_keys", () -> keys.hasProblems() ? 1 : 0);
         return Optional.of(verifier);
     }
 

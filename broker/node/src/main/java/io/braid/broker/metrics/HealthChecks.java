@@ -80,6 +80,7 @@ public final class HealthChecks {
             checks.archives();
             checks.erasures();
             checks.certificates();
+            checks.tokenKeys();
             checks.process();
         });
         return checks.issues.values().stream()
@@ -556,6 +557,18 @@ public final class HealthChecks {
             }
             bySetting.forEach((setting, seconds) -> CertificateIssues.of(broker, "a certificate in " + setting, seconds)
                     .ifPresent(issue -> report(Alert.CERTIFICATE_EXPIRES, issue)));
+        }
+
+        void tokenKeys() {
+            for (Meter meter : meters.all(Metric.SECURITY_GAPS)) {
+                if ("token_keys".equals(meter.getId().getTag("kind")) && MeterValues.value(meter) > 0) {
+                    report(
+                            Alert.SECURITY_GAP,
+                            broker,
+                            "stream.token.keys.file is unreadable or has an invalid line, so a key change may not apply and the node cannot restart",
+                            "fix the problem that event=token_keys_invalid names in the node's log");
+                }
+            }
         }
 
         void process() {

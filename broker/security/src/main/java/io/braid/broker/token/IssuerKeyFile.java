@@ -23,7 +23,7 @@ public final class IssuerKeyFile {
 
     private final Path file;
     private final TokenVerifier verifier;
-    private Content applied;
+    private volatile Content applied;
     private Content previous;
 
     /**
@@ -53,6 +53,11 @@ public final class IssuerKeyFile {
             LOG.info("event=token_keys_loaded file={} keys={}", file, now.keys().size());
         }
         previous = now;
+    }
+
+    /** Returns whether the applied file has an invalid line or is unreadable. Callable from any thread. */
+    public boolean hasProblems() {
+        return !applied.problems().isEmpty();
     }
 
     /** @param current the keys to keep after a transient failure, such as a lack of file descriptors */

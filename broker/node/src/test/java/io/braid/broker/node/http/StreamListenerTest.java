@@ -366,6 +366,53 @@ class StreamListenerTest {
         assertEnds(ofKey, token("old", READER), "was revoked");
         assertEnds(ofUser, token("bob", READER), "does not exist");
         assertEnds(expiring, brief, "expired at");
+        await().atMost(Duration.ofSeconds(40)).until(this::reportsKeyFile);
+        Files.writeString(keys, Files.readString(keys).replace("a mistake", ""));
+        await().atMost(Duration.ofSeconds(40)).until(() -> !reportsKeyFile());
+    }
+
+    private boolean reportsKeyFile() throws Exception {
+        return admin.get("/v1/overview", "authorization", ADMIN).text().contains("stream.token.keys.file");
+    }
+
+    @Test
+    void viewsAndFiltersDoNotWidenAToken() throws Exception {
+        administer("POST", "/v1/topics", "{'name':'all','partitions':1,'settings':{'view.of':'room.'}}");
+        administer("POST", "/v1/topics/room.1/records", "{'key':'a','value':'first'}");
+        administer("POST", "/v1/topics/room.2/records", "{'key':'ab','value':'private'}");
+        assertStatuses(
+                "{'prefix':'room.','operations':['read','create'],'groups':['jobs']}",
+                """
+                403 GET topics/all/records
+                403 GET stream/all
+                403 POST queues/jobs/receive {"topic":"all"}
+                404 POST topics {"name":"room.view","settings":{"view.of":"chat."}}
+                """);
+        String token = token("app", "{'topics':['all','chat.1'],'keys':['a'],'operations':['read']}");
+        for (String topic : List.of("all", "chat.1")) {
+            for (String filter : List.of("value=i", "header=", "from=last:99", "decode=false", "maxValue=9")) {
+                assertThat(http.get("/v1/topics/" + topic + "/records?key=a&" + filter + "&access_token=" + token)
+                                .text())
+                        .contains("first")
+                        .doesNotContain("private");
+            }
+        }
+        assertThat(http.get("/v1/topics/room.1/records?key=a&access_token=" + token)
+                        .status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void responsesToKeyReadsCountTowardTheShareOfTheirHolder() throws Exception {
+        administer("POST", "/v1/topics", "{'name':'big','partitions':1,'settings':{'key.index':'true'}}");
+        for (int i = 0; i < 3; i++) {
+            administer("POST", "/v1/topics/big/records", "{'key':'k','value':'" + "x".repeat(900_000) + "'}");
+        }
+        String claims = "{'topics':['chat.1','big'],'operations':['read'],'sub':'ann'}";
+        follow(Version.HTTP_2, token("app", claims));
+
+        assertStatuses(claims, "429 POST topics/big/history {\"key\":\"k\"}");
+        assertStatuses(claims.replace("ann", "ben"), "200 POST topics/big/history {\"key\":\"k\"}");
     }
 
     @Test
