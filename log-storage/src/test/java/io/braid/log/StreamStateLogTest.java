@@ -81,6 +81,7 @@ class StreamStateLogTest extends CompactedLog {
 
         assertThat(states().get(0).producer(0)).isEmpty();
         assertThat(states().get(0).producers()).hasSize(StreamState.MAX_PRODUCERS);
+        assertThat(states().get(0).forgottenEpoch()).isZero();
     }
 
     private void changeRandomly(Random random) {

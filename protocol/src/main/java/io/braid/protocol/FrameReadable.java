@@ -2,6 +2,7 @@ package io.braid.protocol;
 
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
+import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamStateTag;
 import io.braid.protocol.stream.StreamStatus;
 import java.nio.BufferUnderflowException;
@@ -142,6 +143,7 @@ public class FrameReadable implements Readable {
                 || tag == KeyPlacementTag.TAG
                 || tag == StreamStatus.TAG
                 || tag == StreamStateTag.TAG
+                || tag == LeaderEpochTag.TAG
                 || ViewQuery.isField(tag, size)
                 || (tag == CopiedEndQuery.TAG && size == 0)
                 || tag == RANGES_TAG

@@ -18,11 +18,18 @@ import java.util.Optional;
  * @param expiresAtMs the fixed expiry time, or -1
  * @param usedUntilMs an upper bound of the time of the last use, or 0 if the time to live has not started
  * @param producers the named producers, most recent first
+ * @param forgottenEpoch the highest epoch of the producers that were dropped from the list, or -1
  */
 @SuppressWarnings("ArrayRecordComponent") // never modified
 public record StreamState(
-        int flags, long closedAt, long expiresAtMs, long usedUntilMs, byte[] streamSeq, List<NamedProducer> producers) {
-    public static final StreamState NONE = new StreamState(0, -1, -1, 0, new byte[0], List.of());
+        int flags,
+        long closedAt,
+        long expiresAtMs,
+        long usedUntilMs,
+        byte[] streamSeq,
+        List<NamedProducer> producers,
+        long forgottenEpoch) {
+    public static final StreamState NONE = new StreamState(0, -1, -1, 0, new byte[0], List.of(), -1);
 
     /** A further producer replaces the one that has been idle the longest. */
     public static final int MAX_PRODUCERS = 1000;
@@ -32,6 +39,12 @@ public record StreamState(
 
     private static final int INITIALIZED = 1;
     private static final int CLOSED_BY_PRODUCER = 2;
+
+    /** Appears only in the encoded flags. */
+    private static final int HAS_FORGOTTEN = 4;
+
+    /** Half of the valid epochs. Above it, {@link #forgottenEpoch} rises only by one, so that no client can exhaust the epochs. */
+    private static final long MAX_EPOCH_JUMP = 1L << 52;
 
     @SuppressWarnings("ReferenceEquality") // every change creates another object
     public boolean isNone() {
@@ -62,11 +75,11 @@ public record StreamState(
 
     /** Returns the estimated memory of this object. */
     public int heapBytes() {
-        return isNone() ? 0 : 112 + streamSeq.length + 44 * producers.size();
+        return isNone() ? 0 : 120 + streamSeq.length + 44 * producers.size();
     }
 
     StreamState usedUntil(long timeMs) {
-        return new StreamState(flags, closedAt, expiresAtMs, timeMs, streamSeq, producers);
+        return new StreamState(flags, closedAt, expiresAtMs, timeMs, streamSeq, producers, forgottenEpoch);
     }
 
     /** Returns the state after a flagged batch. Replaying any suffix of a partition's batches yields the same state again. */
@@ -86,6 +99,9 @@ public record StreamState(
             return this;
         }
         boolean closes = change.has(StreamChange.CLOSES);
+        boolean evicts = change.producer() != null
+                && producers.size() >= MAX_PRODUCERS
+                && producer(change.producer().id()).isEmpty();
         return new StreamState(
                 flags
                         | (change.has(StreamChange.INITIAL) ? INITIALIZED : 0)
@@ -94,7 +110,15 @@ public record StreamState(
                 Math.max(expiresAtMs, change.expiresAtMs()),
                 usedUntilMs,
                 change.streamSeq().length > 0 ? change.streamSeq() : streamSeq,
-                change.producer() == null ? producers : withFirst(change.producer()));
+                change.producer() == null ? producers : withFirst(change.producer()),
+                evicts ? forgottenEpochFrom(MAX_PRODUCERS - 1) : forgottenEpoch);
+    }
+
+    /** Returns the forgotten epoch after the producers from an index onward are dropped. */
+    private long forgottenEpochFrom(int index) {
+        long highest =
+                producers.stream().skip(index).mapToLong(NamedProducer::epoch).reduce(forgottenEpoch, Math::max);
+        return Math.min(highest, Math.max(MAX_EPOCH_JUMP, forgottenEpoch + 1));
     }
 
     private List<NamedProducer> withFirst(NamedProducer newest) {
@@ -127,18 +151,24 @@ public record StreamState(
 
     /**
      * Returns the part of this state that is known to stem from deleted batches. A standby can be promoted before it has the
-     * remaining ones, and must not take their retries for duplicates.
+     * remaining ones, and must not take their retries for duplicates. Until it has them, its producers have the unknown sequence -1.
      */
     public StreamState forLink(long logStartOffset, long endOffset) {
+        List<NamedProducer> recent =
+                producers.stream().limit(MAX_LINKED_PRODUCERS).toList();
+        long forgotten = forgottenEpochFrom(MAX_LINKED_PRODUCERS);
         return logStartOffset == endOffset || (isClosed() && closedAt < logStartOffset)
-                ? new StreamState(
-                        flags,
-                        closedAt,
+                ? new StreamState(flags, closedAt, expiresAtMs, 0, streamSeq, recent, forgotten)
+                : new StreamState(
+                        flags & INITIALIZED,
+                        -1,
                         expiresAtMs,
                         0,
-                        streamSeq,
-                        producers.stream().limit(MAX_LINKED_PRODUCERS).toList())
-                : new StreamState(flags & INITIALIZED, -1, expiresAtMs, 0, NONE.streamSeq, List.of());
+                        NONE.streamSeq,
+                        recent.stream()
+                                .map(one -> new NamedProducer(one.id(), one.epoch(), -1))
+                                .toList(),
+                        forgotten);
     }
 
     /** Like {@link #carriedBy}, for a new batch directly below a log start offset. */
@@ -164,11 +194,18 @@ public record StreamState(
                 .flip();
     }
 
-    /** Appends the varints flags, final offset + 1, expiry time + 1 and time of use, the counted producers, and the stream sequence. */
+    /** Appends the varints flags, final offset + 1, expiry time + 1 and time of use, the counted producers, any forgotten epoch, and the stream sequence. */
     StateValue write(StateValue value) {
-        value.put(flags).put(closedAt + 1).put(expiresAtMs + 1).put(usedUntilMs).put(producers.size());
+        value.put(forgottenEpoch < 0 ? flags : flags | HAS_FORGOTTEN)
+                .put(closedAt + 1)
+                .put(expiresAtMs + 1)
+                .put(usedUntilMs)
+                .put(producers.size());
         producers.forEach(
                 producer -> value.put(producer.id()).put(producer.epoch()).put(producer.sequence()));
+        if (forgottenEpoch >= 0) {
+            value.put(forgottenEpoch);
+        }
         return value.put(new StateValue().wrap(streamSeq, 0, streamSeq.length));
     }
 
@@ -181,6 +218,14 @@ public record StreamState(
         for (long left = value.get(); left > 0; left--) {
             producers.add(new NamedProducer(value.get(), value.get(), value.get()));
         }
-        return new StreamState(flags, closedAt, expiresAtMs, usedUntilMs, value.toArray(), List.copyOf(producers));
+        long forgottenEpoch = (flags & HAS_FORGOTTEN) == 0 ? -1 : value.get();
+        return new StreamState(
+                flags & ~HAS_FORGOTTEN,
+                closedAt,
+                expiresAtMs,
+                usedUntilMs,
+                value.toArray(),
+                List.copyOf(producers),
+                forgottenEpoch);
     }
 }

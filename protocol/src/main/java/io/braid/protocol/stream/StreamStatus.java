@@ -37,7 +37,9 @@ public record StreamStatus(
         SEQUENCE_GAP,
         STALE_STREAM_SEQ,
         /** A sparse sequence is below the last one, so the leader cannot determine whether it was stored. */
-        STALE_SEQUENCE
+        STALE_SEQUENCE,
+        /** The stream may have forgotten this producer, which must use an epoch above the one in the status. */
+        UNKNOWN_PRODUCER
     }
 
     /** Returns the status after a batch was stored, which follows from the request. */

@@ -1,6 +1,7 @@
 package io.braid.simulation.live;
 
 import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Position;
 import io.braid.broker.reader.Subscription;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
@@ -25,7 +26,7 @@ final class LiveReader {
     private final Optional<String> key;
     private final SeededRandom random;
     private final Reader oracle;
-    private final Map<Integer, Long> positions = new TreeMap<>();
+    private final Map<Integer, Position> positions = new TreeMap<>();
 
     LiveReader(Cluster cluster, Nodes nodes, String name, TopicHistory topic, Optional<String> key) {
         this.cluster = cluster;
@@ -48,7 +49,8 @@ final class LiveReader {
         if (found.isEmpty()) {
             return;
         }
-        IntStream.range(0, found.get().partitionCount()).forEach(partition -> positions.putIfAbsent(partition, 0L));
+        IntStream.range(0, found.get().partitionCount())
+                .forEach(partition -> positions.putIfAbsent(partition, Position.at(0)));
         long untilMs = cluster.world.nowMs() + random.between(100, 8_000);
         try (Subscription subscription = visit.call(() -> CompletableFuture.completedFuture(
                 visit.reader().subscribe(Nodes.CALLER, visit.loop(), found.get(), positions, key.map(Utils::utf8))))) {
@@ -81,7 +83,7 @@ final class LiveReader {
                     key.map(write.key::equals).orElse(true), "a reader receives only its key", write::toString);
             cluster.world.tally.count("live records received");
         }
-        positions.put(page.partition(), page.next());
+        positions.put(page.partition(), page.nextPosition());
     }
 
     List<String> missing() {

@@ -16,6 +16,7 @@ import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
 import java.nio.ByteBuffer;
@@ -44,6 +45,7 @@ final class PartitionProduce extends ResolvedPartition {
     private final ByteBuffer records;
     private final int sizeBytes;
     private final OptionalLong expectedEndOffset;
+    private final boolean wantsEpoch;
     private final boolean forwarded;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
     private StreamCheck stream = StreamCheck.PLAIN;
@@ -66,6 +68,7 @@ final class PartitionProduce extends ResolvedPartition {
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
         this.expectedEndOffset = AppendCondition.of(sent);
+        this.wantsEpoch = LeaderEpochTag.in(sent) >= 0;
         try {
             expectedVersion = KeyCondition.of(sent);
         } catch (IllegalArgumentException e) {
@@ -132,6 +135,10 @@ final class PartitionProduce extends ResolvedPartition {
     /** Returns the status if the stream's state kept the batch from being stored, and otherwise null. */
     StreamStatus streamStatus() {
         return append == null ? null : append.streamStatus();
+    }
+
+    boolean wantsEpoch() {
+        return wantsEpoch && append != null;
     }
 
     private void checkVersion(TopicImage topic, KeyVersion expected) {

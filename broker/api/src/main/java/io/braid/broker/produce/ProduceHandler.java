@@ -21,6 +21,7 @@ import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -608,6 +609,11 @@ public final class ProduceHandler implements ApiHandler {
                     .keyCheck()
                     .versionAfter(p.append())
                     .ifPresent(version -> KeyCondition.addVersion(reply, version));
+        }
+        if (p.wantsEpoch()) {
+            image.get()
+                    .shard(p.shardId())
+                    .ifPresent(shard -> LeaderEpochTag.add(reply, p.leaderEpoch(shard.leaderEpoch())));
         }
         if (ctx.apiVersion() >= FIRST_VERSION_WITH_HINTS && PartitionLeaderHints.isStale(p.error())) {
             PartitionLeaderHints.of(image.get(), topicId, p.partition(), ctx).ifPresent(hint -> {

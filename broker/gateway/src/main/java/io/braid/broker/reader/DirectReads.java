@@ -39,14 +39,14 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
     }
 
     /** Reads one partition, and retries until a deadline on the monotonic clock. */
-    CompletableFuture<Page> read(int partition, long offset, int maxBytes, long deadlineMs, int lastPauseMs) {
+    CompletableFuture<Page> read(int partition, Position from, int maxBytes, long deadlineMs, int lastPauseMs) {
         NodeRuntime runtime = reader.services().metadata().runtime();
-        return fetch(Map.of(partition, offset), maxBytes).thenCompose(round -> {
+        return fetch(Map.of(partition, from), maxBytes).thenCompose(round -> {
             if (!round.pages().isEmpty()) {
                 Page page = round.pages().get(0);
                 return page.overtaken() && !page.atEnd()
-                        ? read(partition, page.from(), maxBytes, deadlineMs, 0)
-                                .thenApply(rest -> rest.requestedAt(offset))
+                        ? read(partition, Position.at(page.from()), maxBytes, deadlineMs, 0)
+                                .thenApply(rest -> rest.requestedAt(from.offset()))
                         : CompletableFuture.completedFuture(page);
             }
             int pauseMs = round.pauseMs(lastPauseMs);
@@ -58,15 +58,15 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                                 "partition " + partition + " of " + topic.name() + " is unavailable; retry later");
             }
             return CompletableFuture.runAsync(() -> {}, runtime.delayed(pauseMs, TimeUnit.MILLISECONDS, loop))
-                    .thenCompose(waited -> read(partition, offset, maxBytes, deadlineMs, pauseMs));
+                    .thenCompose(waited -> read(partition, from, maxBytes, deadlineMs, pauseMs));
         });
     }
 
     /** Fetches once. An offset outside the log yields an empty page at the nearest offset. Fails only if a retry cannot help. */
-    CompletableFuture<Round> fetch(Map<Integer, Long> offsets, int maxBytes) {
+    CompletableFuture<Round> fetch(Map<Integer, Position> offsets, int maxBytes) {
         return reader.turns(loop).submit(caller.principal(), () -> {
             ReaderConnection connection = reader.connect(caller, loop);
-            return (offsets.values().stream().allMatch(offset -> offset == SharedReader.LATEST)
+            return (offsets.values().stream().allMatch(from -> from.offset() == SharedReader.LATEST)
                             ? nearest(connection, offsets, new ArrayList<>())
                             : fetch(connection, offsets, maxBytes))
                     .handle((pages, failure) -> {
@@ -82,7 +82,8 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
         });
     }
 
-    private CompletableFuture<List<Page>> fetch(ReaderConnection connection, Map<Integer, Long> offsets, int maxBytes) {
+    private CompletableFuture<List<Page>> fetch(
+            ReaderConnection connection, Map<Integer, Position> offsets, int maxBytes) {
         FetchRequestData request = new FetchRequestData().setMaxBytes(maxBytes).setSessionEpoch(NO_SESSION_EPOCH);
         int share = Math.max(MIN_PARTITION_BYTES, maxBytes / offsets.size());
         offsets.forEach((partition, offset) ->
@@ -92,25 +93,43 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                 .thenCompose(response -> connection.decode(response, id -> offsets.get(id.partition()), maxBytes))
                 .thenCompose(results -> {
                     List<Page> pages = new ArrayList<>(results.size());
-                    Map<Integer, Long> outside = new TreeMap<>();
+                    Map<Integer, Position> unresolved = new TreeMap<>();
                     for (ReaderConnection.Result result : results) {
                         Page page = result.page();
                         if (result.error() == Errors.OFFSET_OUT_OF_RANGE) {
-                            outside.put(
+                            unresolved.put(
                                     result.id().partition(),
                                     offsets.get(result.id().partition()));
-                        } else if (succeeded(result.error()) && (page.next() > page.from() || page.atEnd())) {
-                            pages.add(page);
+                        } else if (succeeded(result.error()) && (page.next() != page.requested() || page.atEnd())) {
+                            if (lacksEpoch(page)) {
+                                unresolved.put(page.partition(), page.nextPosition());
+                            } else {
+                                pages.add(page);
+                            }
                         }
                     }
-                    return outside.isEmpty()
+                    return unresolved.isEmpty()
                             ? CompletableFuture.completedFuture(pages)
-                            : nearest(connection, outside, pages);
+                            : nearest(connection, unresolved, pages);
                 });
     }
 
+    /** Returns whether a reader starts at the end of a log, where no batch gives it an epoch. */
+    private static boolean lacksEpoch(Page page) {
+        return page.from() > 0
+                && page.from() == page.end()
+                && !page.nextPosition().hasEpoch();
+    }
+
+    private static Page nearest(int partition, Position from, long logStart, long end, int epoch) {
+        // A log that has returned to an earlier epoch, such as a disk snapshot, cannot locate the divergence.
+        return epoch >= 0 && from.epoch() > epoch
+                ? Page.empty(partition, from.offset(), new Position(logStart, epoch), logStart, end)
+                : Page.nearest(partition, from.offset(), logStart, end, epoch);
+    }
+
     private CompletableFuture<List<Page>> nearest(
-            ReaderConnection connection, Map<Integer, Long> offsets, List<Page> pages) {
+            ReaderConnection connection, Map<Integer, Position> offsets, List<Page> pages) {
         List<TopicPartition> names = offsets.keySet().stream()
                 .map(partition -> new TopicPartition(topic.name(), partition))
                 .toList();
@@ -128,11 +147,12 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                                 var end = ends.get(name);
                                 if (succeeded(Errors.forCode(start.errorCode()))
                                         && succeeded(Errors.forCode(end.errorCode()))) {
-                                    pages.add(Page.nearest(
+                                    pages.add(nearest(
                                             name.partition(),
                                             offsets.get(name.partition()),
                                             start.offset(),
-                                            end.offset()));
+                                            end.offset(),
+                                            end.leaderEpoch()));
                                 }
                             });
                             return pages;

@@ -39,14 +39,15 @@ public record Fetched(
     private static final int UNKNOWN = -1;
 
     /** The header fields of an oversized batch. */
-    public record Large(long baseOffset, long lastOffset, long timestampMs, long producerId, int sizeBytes) {
+    public record Large(long baseOffset, long lastOffset, long timestampMs, long producerId, int sizeBytes, int epoch) {
         static Large of(ByteBuffer header) {
             return new Large(
                     BatchHeader.baseOffset(header, 0),
                     BatchHeader.lastOffset(header, 0),
                     BatchHeader.maxTimestamp(header, 0),
                     BatchHeader.isTransactional(header, 0) ? BatchHeader.producerId(header, 0) : UNKNOWN,
-                    BatchHeader.sizeInBytes(header, 0));
+                    BatchHeader.sizeInBytes(header, 0),
+                    BatchHeader.leaderEpoch(header, 0));
         }
     }
 
@@ -123,6 +124,17 @@ public record Fetched(
                         UNKNOWN,
                         UNKNOWN)
                 : new Fetched(partition, Errors.NONE, batch, Optional.empty(), List.of(), UNKNOWN, UNKNOWN);
+    }
+
+    /** Returns the leader epoch of the last batch that starts below an offset, or -1. */
+    int epochBelow(long offset) {
+        int epoch = large.map(Large::epoch).orElse(UNKNOWN);
+        for (int at = batches.position();
+                at + BatchHeader.SIZE <= batches.limit() && BatchHeader.baseOffset(batches, at) < offset;
+                at += BatchHeader.sizeInBytes(batches, at)) {
+            epoch = BatchHeader.leaderEpoch(batches, at);
+        }
+        return epoch;
     }
 
     public int sizeBytes() {

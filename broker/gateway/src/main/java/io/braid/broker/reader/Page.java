@@ -23,7 +23,8 @@ public final class Page {
     public record Oversized(long offset, long timestampMs, int sizeBytes) {}
 
     /** The properties that the parts of a page inherit. Each part retains the entire fetched buffer. */
-    private record Origin(int partition, long logStart, long end, long closedAt, int heapBytes) {}
+    private record Origin(
+            int partition, long logStart, long end, long closedAt, int heapBytes, Position fetchedAt, int epoch) {}
 
     private final Origin origin;
     private final long requested;
@@ -44,10 +45,16 @@ public final class Page {
     }
 
     /** Returns an empty page at the available offset that is nearest to the requested one. */
-    static Page nearest(int partition, long requested, long logStart, long end) {
-        long from = Math.max(logStart, Math.min(requested, end));
+    static Page nearest(int partition, long requested, long logStart, long end, int epoch) {
+        return empty(
+                partition, requested, new Position(Math.max(logStart, Math.min(requested, end)), epoch), logStart, end);
+    }
+
+    /** Returns an empty page that moves its reader to another position. */
+    static Page empty(int partition, long requested, Position to, long logStart, long end) {
+        long from = to.offset();
         return new Page(
-                new Origin(partition, logStart, end, -1, OBJECT_BYTES),
+                new Origin(partition, logStart, end, -1, OBJECT_BYTES, to, to.epoch()),
                 requested == SharedReader.LATEST ? from : requested,
                 from,
                 from,
@@ -56,7 +63,8 @@ public final class Page {
     }
 
     /** Decodes records until they need {@code maxBytes} of heap. The record that crosses the limit is the last one. */
-    static Page decode(Fetched fetched, long from, int maxBytes) {
+    static Page decode(Fetched fetched, Position start, int maxBytes) {
+        long from = start.offset();
         List<Record> records = new ArrayList<>();
         List<Oversized> oversized = new ArrayList<>(0);
         int[] bytes = {0};
@@ -79,6 +87,7 @@ public final class Page {
                 },
                 (offset, timestampMs, size) -> oversized.add(new Oversized(offset, timestampMs, size)));
         long next = Math.min(scanned, limit[0]);
+        int epoch = next > from ? fetched.epochBelow(next) : start.epoch();
         int heapBytes = OBJECT_BYTES + bytes[0] + fetched.batches().capacity();
         return new Page(
                 new Origin(
@@ -86,7 +95,9 @@ public final class Page {
                         fetched.logStart(),
                         fetched.end(),
                         findClosure(fetched.batches(), next),
-                        heapBytes),
+                        heapBytes,
+                        start,
+                        epoch < 0 ? Position.NO_EPOCH : Math.max(epoch, start.epoch())),
                 from,
                 from,
                 next,
@@ -135,6 +146,20 @@ public final class Page {
         return next;
     }
 
+    /** Returns the position at an offset from {@link #from} to {@link #next}. */
+    public Position positionAt(long offset) {
+        return new Position(offset, origin.epoch());
+    }
+
+    public Position nextPosition() {
+        return positionAt(next);
+    }
+
+    /** Returns whether only the leader can determine if a position belongs to the same log as this page. */
+    boolean mayDivergeFrom(Position position) {
+        return position.hasEpoch() && position.epoch() != origin.epoch() && !position.equals(origin.fetchedAt());
+    }
+
     public long logStart() {
         return origin.logStart();
     }
@@ -158,7 +183,7 @@ public final class Page {
         return requested < from;
     }
 
-    /** Returns whether the requested offset is beyond the end of the log. */
+    /** Returns whether the requested offset is beyond the end of the log, or follows records that the log has lost. */
     public boolean truncated() {
         return requested > from;
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -38,7 +38,13 @@ final class ReaderConnection implements RequestSender {
     /** @param page null after an error */
     record Result(PartitionId id, Errors error, Page page) {}
 
-    private record Part(PartitionId id, long from, PartitionData data) {}
+    private record Part(PartitionId id, Position from, PartitionData data) {
+        /** Returns the reader to the first offset at which the log differs from the one that it has read. */
+        Page rewind() {
+            Position common = new Position(data.divergingEpoch().endOffset(), from.epoch());
+            return Page.empty(id.partition(), from.offset(), common, data.logStartOffset(), data.lastStableOffset());
+        }
+    }
 
     private final ReaderServices services;
     private final Caller caller;
@@ -54,13 +60,14 @@ final class ReaderConnection implements RequestSender {
     }
 
     /** Adds a partition to a request. */
-    static void add(FetchRequestData request, PartitionId id, long offset, int maxBytes) {
+    static void add(FetchRequestData request, PartitionId id, Position from, int maxBytes) {
         request.topics()
                 .add(new FetchTopic()
                         .setTopicId(id.topicId())
                         .setPartitions(List.of(new FetchPartition()
                                 .setPartition(id.partition())
-                                .setFetchOffset(offset)
+                                .setFetchOffset(from.offset())
+                                .setLastFetchedEpoch(from.epoch())
                                 .setPartitionMaxBytes(maxBytes))));
     }
 
@@ -93,15 +100,15 @@ final class ReaderConnection implements RequestSender {
     /**
      * Decodes and releases a response, on the event loop if that is cheap. Omits the partitions that exceed the memory limit.
      *
-     * @param offsets returns the offset at which a partition was fetched, or -1 to omit it
+     * @param positions returns the position at which a partition was fetched, or null to omit it
      */
     CompletableFuture<List<Result>> decode(
-            FetchResponseData response, ToLongFunction<PartitionId> offsets, int maxBytes) {
+            FetchResponseData response, Function<PartitionId, Position> positions, int maxBytes) {
         List<Part> parts = new ArrayList<>();
         response.responses().forEach(topic -> topic.partitions().forEach(data -> {
             PartitionId id = new PartitionId(topic.topicId(), data.partitionIndex());
-            long from = offsets.applyAsLong(id);
-            if (from >= 0) {
+            Position from = positions.apply(id);
+            if (from != null) {
                 parts.add(new Part(id, from, data));
             }
         }));
@@ -127,6 +134,8 @@ final class ReaderConnection implements RequestSender {
             Errors error = Errors.forCode(part.data().errorCode());
             if (error != Errors.NONE) {
                 results.add(new Result(part.id(), error, null));
+            } else if (part.data().divergingEpoch().endOffset() >= 0) {
+                results.add(new Result(part.id(), error, part.rewind()));
             } else if (part.data().lastStableOffset() >= 0 && left > 0) { // a gateway reports -1 without a leader
                 try {
                     Page page = Page.decode(Fetched.of(part.data()), part.from(), maxBytes / Math.max(1, withRecords));

@@ -40,15 +40,15 @@ final class SharedFetch {
         final PartitionId id;
         final List<Tail> tails = new ArrayList<>(1);
         TopicImage topic;
-        long offset;
+        Position position;
         Session session; // null while the partition waits for a retry
         int lastLeader = NO_LEADER;
         boolean failed;
 
-        Followed(PartitionId id, TopicImage topic, long offset) {
+        Followed(PartitionId id, TopicImage topic, Position position) {
             this.id = id;
             this.topic = topic;
-            this.offset = offset;
+            this.position = position;
         }
     }
 
@@ -67,14 +67,15 @@ final class SharedFetch {
     }
 
     /** Starts to publish pages to a tail. If the fetch has passed the offset, an empty page reveals the gap. */
-    void follow(Tail tail, long offset) {
+    void follow(Tail tail, Position from) {
         SharedReader.post(loop, () -> {
-            Followed partition = partitions.computeIfAbsent(tail.id(), id -> new Followed(id, tail.topic(), offset));
+            Followed partition = partitions.computeIfAbsent(tail.id(), id -> new Followed(id, tail.topic(), from));
             partition.tails.add(tail);
             if (partition.tails.size() == 1) {
                 place(partition);
-            } else if (partition.offset > offset) {
-                Page marker = Page.nearest(tail.id().partition(), partition.offset, 0, partition.offset);
+            } else if (partition.position.offset() > from.offset()) {
+                long reached = partition.position.offset();
+                Page marker = Page.empty(tail.id().partition(), reached, partition.position, 0, reached);
                 post(tail.fanout(), Map.of(tail, marker));
             }
         });
@@ -217,7 +218,7 @@ final class SharedFetch {
                                     .setTopicId(partition.topicId())
                                     .setPartitions(List.of(partition.partition())));
                 } else {
-                    ReaderConnection.add(request, partition, member.offset, PARTITION_BYTES);
+                    ReaderConnection.add(request, partition, member.position, PARTITION_BYTES);
                 }
             }
             changed = new LinkedHashSet<>(); // clearing would cost as much as the set's largest size
@@ -230,7 +231,9 @@ final class SharedFetch {
             id = response.sessionId();
             epoch = id == 0 ? 0 : Math.max(1, epoch + 1);
             return connection.decode(
-                    response, partition -> isAsFetched(partition) ? members.get(partition).offset : -1, RESPONSE_BYTES);
+                    response,
+                    partition -> isAsFetched(partition) ? members.get(partition).position : null,
+                    RESPONSE_BYTES);
         }
 
         /** Returns false for a partition that has left since the request, even if it has returned at another offset. */
@@ -245,14 +248,14 @@ final class SharedFetch {
                     continue;
                 }
                 Followed partition = members.get(result.id());
-                if (result.error() != Errors.NONE) {
+                if (result.error() != Errors.NONE || result.page().truncated()) {
                     partition.failed = result.error() != Errors.NOT_LEADER_OR_FOLLOWER
                             && result.error() != Errors.OFFSET_NOT_AVAILABLE;
                     partition.lastLeader = leader;
                     remove(partition);
                     retry(partition);
-                } else if (result.page().next() > partition.offset) {
-                    partition.offset = result.page().next();
+                } else if (result.page().next() > partition.position.offset()) {
+                    partition.position = result.page().nextPosition();
                     changed.add(partition.id);
                     members.put(partition.id, members.remove(partition.id)); // a sessionless fetch then serves it last
                     for (Tail tail : partition.tails) {

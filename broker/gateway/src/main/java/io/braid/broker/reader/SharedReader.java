@@ -64,20 +64,20 @@ public final class SharedReader implements AutoCloseable {
      * @param maxBytes limits the fetched batches, except for the first
      */
     public CompletableFuture<Page> read(
-            Caller caller, EventExecutor loop, TopicImage topic, int partition, long offset, int maxBytes) {
+            Caller caller, EventExecutor loop, TopicImage topic, int partition, Position from, int maxBytes) {
         return new DirectReads(this, caller, loop, topic)
-                .read(partition, offset, maxBytes, services.metadata().runtime().monotonicMs() + READ_TIMEOUT_MS, 0);
+                .read(partition, from, maxBytes, services.metadata().runtime().monotonicMs() + READ_TIMEOUT_MS, 0);
     }
 
     /**
      * Follows partitions. Throws an {@code ApiException} if the caller may not read the topic, or the budget is exhausted.
      *
-     * @param offsets the start in each partition
+     * @param from the start in each partition
      * @param key selects the records with this key, and those whose key names a schema, which only the caller can compare
      */
     public Subscription subscribe(
-            Caller caller, EventExecutor loop, TopicImage topic, Map<Integer, Long> offsets, Optional<byte[]> key) {
-        return new Subscription(new DirectReads(this, caller, loop, topic), offsets, key);
+            Caller caller, EventExecutor loop, TopicImage topic, Map<Integer, Position> from, Optional<byte[]> key) {
+        return new Subscription(new DirectReads(this, caller, loop, topic), from, key);
     }
 
     /** Completes on a worker thread once a topic exists. Authorize the reader first, and cancel the future when it leaves. */

@@ -19,6 +19,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -34,7 +35,7 @@ public final class Subscription implements AutoCloseable {
     /** The age at which queued pages are dropped, because their records may have been deleted since. */
     private static final long MAX_QUEUED_MS = 500;
 
-    private record Queued(Page page, long sinceMs) {}
+    private record Queued(Page page, Position before, long sinceMs) {}
 
     private final DirectReads reads;
     private final ReaderServices services;
@@ -43,12 +44,15 @@ public final class Subscription implements AutoCloseable {
     /** The offsets after the queued pages. A live partition is at least at its tail's offset. */
     private final long[] offsets;
 
+    private final int[] epochs;
+
     private final BitSet behind = new BitSet();
     private final ArrayDeque<Queued> queue = new ArrayDeque<>(1);
     private Fanout fanout;
     private Tail[] tails;
     private Acls checkedAcls;
     private long deliveredSinceMs;
+    private int deliveredFromEpoch;
     private long queuedBytes;
     private long chargedBytes;
     private boolean fetching;
@@ -61,13 +65,18 @@ public final class Subscription implements AutoCloseable {
     private Future<?> timer;
     private long timerMs;
 
-    Subscription(DirectReads reads, Map<Integer, Long> from, Optional<byte[]> key) {
+    Subscription(DirectReads reads, Map<Integer, Position> from, Optional<byte[]> key) {
         this.reads = reads;
         this.services = reads.reader().services();
         this.key = key.map(ByteBuffer::wrap);
         this.partitions =
                 from.keySet().stream().mapToInt(Integer::intValue).sorted().toArray();
-        this.offsets = Arrays.stream(partitions).mapToLong(from::get).toArray();
+        this.offsets = Arrays.stream(partitions)
+                .mapToLong(partition -> from.get(partition).offset())
+                .toArray();
+        this.epochs = Arrays.stream(partitions)
+                .map(partition -> from.get(partition).epoch())
+                .toArray();
         behind.set(0, partitions.length);
         authorize();
     }
@@ -96,19 +105,21 @@ public final class Subscription implements AutoCloseable {
     /** Returns the latest page, or its unread rest, to the queue. */
     public void putBack(Page page) {
         if (failure == null) {
-            queue.addFirst(new Queued(page, deliveredSinceMs));
+            Position before = page.truncated()
+                    ? new Position(page.requested(), deliveredFromEpoch)
+                    : page.positionAt(page.requested());
+            queue.addFirst(new Queued(page, before, deliveredSinceMs));
             queuedBytes += page.heapBytes();
             advance();
         }
     }
 
-    /** Returns the offset in each partition at which another subscription would continue after the delivered pages. */
-    public Map<Integer, Long> positions() {
-        Map<Integer, Long> positions = new TreeMap<>();
-        queue.forEach(queued ->
-                positions.putIfAbsent(queued.page().partition(), queued.page().requested()));
+    /** Returns the position in each partition at which another subscription would continue after the delivered pages. */
+    public Map<Integer, Position> positions() {
+        Map<Integer, Position> positions = new TreeMap<>();
+        queue.forEach(queued -> positions.putIfAbsent(queued.page().partition(), queued.before()));
         for (int i = 0; i < partitions.length; i++) {
-            positions.putIfAbsent(partitions[i], offsetOf(i));
+            positions.putIfAbsent(partitions[i], positionOf(i));
         }
         return positions;
     }
@@ -147,11 +158,11 @@ public final class Subscription implements AutoCloseable {
         return true;
     }
 
-    /** Falls behind if the tail will not publish some offsets between the reader's position and {@code resumesAt}. */
-    void onGap(Tail tail, long resumesAt) {
+    /** Falls behind if the tail cannot continue from the reader's position. */
+    void onGap(Tail tail, Predicate<Position> isCutOff) {
         int index = indexOf(tail.id().partition());
-        if (index >= 0 && offsetOf(index) < resumesAt) {
-            fallBehind(index, offsetOf(index));
+        if (index >= 0 && isCutOff.test(positionOf(index))) {
+            fallBehind(index, positionOf(index));
         }
     }
 
@@ -209,6 +220,7 @@ public final class Subscription implements AutoCloseable {
         queue.remove();
         queuedBytes -= first.page().heapBytes();
         deliveredSinceMs = first.sinceMs();
+        deliveredFromEpoch = first.before().epoch();
         return Optional.of(first.page());
     }
 
@@ -227,7 +239,7 @@ public final class Subscription implements AutoCloseable {
             tails = wanted.add(this, reads.topic(), partitions);
             fanout = wanted;
             for (int i = 0; i < partitions.length; i++) {
-                behind.set(i, !tails[i].tryJoin(offsets[i], false));
+                behind.set(i, !tails[i].tryJoin(positionOf(i), false));
             }
         }
     }
@@ -240,8 +252,8 @@ public final class Subscription implements AutoCloseable {
         }
         List<Integer> indexes = behind.stream().boxed().collect(Collectors.toCollection(ArrayList::new));
         Collections.rotate(indexes, rounds++); // otherwise the first partitions would starve the others
-        Map<Integer, Long> from = new LinkedHashMap<>();
-        indexes.forEach(index -> from.put(partitions[index], offsets[index]));
+        Map<Integer, Position> from = new LinkedHashMap<>();
+        indexes.forEach(index -> from.put(partitions[index], positionOf(index)));
         fetching = true;
         var unused = reads.fetch(from, FETCH_BYTES)
                 .whenCompleteAsync(
@@ -259,7 +271,6 @@ public final class Subscription implements AutoCloseable {
         for (Page page : round.pages()) {
             int index = indexOf(page.partition());
             if (behind.get(index) && (offsets[index] == page.requested() || offsets[index] == SharedReader.LATEST)) {
-                offsets[index] = page.next();
                 if (page.next() != page.requested()) {
                     enqueue(
                             index,
@@ -267,7 +278,8 @@ public final class Subscription implements AutoCloseable {
                                     ? page
                                     : page.select(page.from(), Tail.candidates(page, key.get())));
                 }
-                behind.set(index, !tails[index].tryJoin(page.next(), page.atEnd()));
+                moveTo(index, page.nextPosition());
+                behind.set(index, !tails[index].tryJoin(page.nextPosition(), page.atEnd()));
             }
         }
         pauseMs = round.pauseMs(pauseMs);
@@ -286,9 +298,14 @@ public final class Subscription implements AutoCloseable {
     }
 
     private void enqueue(int index, Page page) {
-        queue.add(new Queued(page, nowMs()));
+        queue.add(new Queued(page, positionOf(index), nowMs()));
         queuedBytes += page.heapBytes();
-        offsets[index] = page.next();
+        moveTo(index, page.nextPosition());
+    }
+
+    private void moveTo(int index, Position position) {
+        offsets[index] = position.offset();
+        epochs[index] = position.epoch();
     }
 
     private void chargeQueue() {
@@ -304,13 +321,13 @@ public final class Subscription implements AutoCloseable {
 
     private void dropQueue() {
         for (Queued last = queue.pollLast(); last != null; last = queue.pollLast()) {
-            fallBehind(indexOf(last.page().partition()), last.page().requested());
+            fallBehind(indexOf(last.page().partition()), last.before());
         }
         queuedBytes = 0;
     }
 
-    private void fallBehind(int index, long offset) {
-        offsets[index] = offset;
+    private void fallBehind(int index, Position position) {
+        moveTo(index, position);
         if (!behind.get(index)) {
             behind.set(index);
             tails[index].leave();
@@ -322,7 +339,7 @@ public final class Subscription implements AutoCloseable {
             dropQueue();
             chargeQueue();
             for (int i = 0; i < partitions.length; i++) {
-                fallBehind(i, offsetOf(i));
+                fallBehind(i, positionOf(i));
             }
             fanout.remove(this, reads.topic().id(), tails);
             fanout = null;
@@ -359,6 +376,13 @@ public final class Subscription implements AutoCloseable {
                         },
                         timeMs - nowMs(),
                         TimeUnit.MILLISECONDS);
+    }
+
+    private Position positionOf(int index) {
+        boolean withTail = !behind.get(index)
+                && (tails[index].offset() > offsets[index]
+                        || (tails[index].offset() == offsets[index] && epochs[index] < 0));
+        return withTail ? tails[index].position() : new Position(offsets[index], epochs[index]);
     }
 
     private long offsetOf(int index) {

@@ -26,6 +26,7 @@ final class Tail {
     private final Set<Subscription> readers = new LinkedHashSet<>(2);
 
     private long offset = NOT_FOLLOWED;
+    private int epoch = Position.NO_EPOCH;
     private int references;
     private int live;
 
@@ -51,6 +52,10 @@ final class Tail {
         return offset;
     }
 
+    Position position() {
+        return new Position(offset, epoch);
+    }
+
     void add(Subscription reader) {
         references++;
         if (reader.key().isEmpty()) {
@@ -65,13 +70,15 @@ final class Tail {
     }
 
     /** Makes a reader live, unless the tail has passed its position. Only a reader at the log's end starts a tail. */
-    boolean tryJoin(long position, boolean atEnd) {
+    boolean tryJoin(Position position, boolean atEnd) {
         if (offset == NOT_FOLLOWED && atEnd) {
-            offset = position;
+            offset = position.offset();
+            epoch = position.epoch();
             fanout.fetch().follow(this, position);
         }
-        // A reader that is ahead must have seen the end, because its position may be beyond the log.
-        boolean joins = offset != NOT_FOLLOWED && (position == offset || (atEnd && hasNotPassed(position)));
+        // A reader that is ahead or has another epoch must have seen the end, because the log may lack its position.
+        boolean same = position.offset() == offset && (!position.hasEpoch() || position.epoch() == epoch);
+        boolean joins = offset != NOT_FOLLOWED && (same || (atEnd && hasNotPassed(position.offset())));
         live += joins ? 1 : 0;
         return joins;
     }
@@ -103,7 +110,7 @@ final class Tail {
     /** Makes all readers fetch for themselves, after the shared fetch has failed. */
     void onDropped() {
         List<Subscription> all = allReaders();
-        all.forEach(reader -> reader.onGap(this, Long.MAX_VALUE));
+        all.forEach(reader -> reader.onGap(this, any -> true));
         expire();
         all.forEach(Subscription::advance);
     }
@@ -113,9 +120,10 @@ final class Tail {
         if (offset == NOT_FOLLOWED || page.next() <= offset) {
             return;
         }
-        if (page.from() > offset) {
+        Position next = page.nextPosition();
+        if (page.from() > offset || next.epoch() != epoch) {
             for (Subscription reader : allReaders()) {
-                reader.onGap(this, page.from());
+                reader.onGap(this, at -> at.offset() < page.from() || page.mayDivergeFrom(at));
                 affected.add(reader);
             }
         }
@@ -124,7 +132,8 @@ final class Tail {
         if (!byKey.isEmpty()) {
             publishByKey(page, byKey, affected);
         }
-        offset = page.next();
+        offset = next.offset();
+        epoch = next.epoch();
     }
 
     private void publishByKey(Page page, Map<ByteBuffer, Set<Subscription>> byKey, List<Subscription> affected) {

@@ -4,7 +4,9 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.stream.LeaderEpochTag;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -36,6 +39,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * producer ids, called <em>lanes</em>. A batch uses the lowest free lane, which keeps the producers per partition few.
  */
 final class AppendQueue {
+    /** Further batches for a partition wait, because each lane leaves producer state on the leader. */
+    static final int MAX_LANES = 64;
+
     private static final int PRODUCE_VERSION = 13;
     private static final short ACKS_ALL = -1;
 
@@ -72,6 +78,7 @@ final class AppendQueue {
 
     private static final class BusyPartition {
         final BitSet lanes = new BitSet();
+        final Queue<Batch> waiting = new ArrayDeque<>(0);
         /** The queued batch that further appends may join, or null. */
         Batch open;
     }
@@ -80,7 +87,7 @@ final class AppendQueue {
         final PartitionId id;
         final BusyPartition partition;
         final Sender.Account account;
-        final int lane;
+        int lane;
         final boolean followsQueued;
         final List<Pending> parts = new ArrayList<>(1);
         int sizeBytes;
@@ -90,8 +97,6 @@ final class AppendQueue {
             this.partition = partition;
             this.account = account;
             this.followsQueued = partition.open != null;
-            this.lane = partition.lanes.nextClearBit(0);
-            partition.lanes.set(lane);
         }
 
         Append first() {
@@ -116,9 +121,6 @@ final class AppendQueue {
     }
 
     void add(Pending pending, boolean mayMerge) {
-        if (queued.isEmpty()) {
-            loop.execute(this::flush);
-        }
         Append append = pending.append();
         int sizeBytes = DefaultRecordBatch.sizeInBytes(append.records());
         Sender.Account account = pending.from().account();
@@ -131,10 +133,23 @@ final class AppendQueue {
                 || batch.sizeBytes + sizeBytes > MAX_BATCH_BYTES) {
             batch = new Batch(id, partition, account);
             partition.open = mayMerge ? batch : null;
-            queued.add(batch);
+            if (partition.lanes.cardinality() < MAX_LANES) {
+                enqueue(batch);
+            } else {
+                partition.waiting.add(batch);
+            }
         }
         batch.parts.add(pending);
         batch.sizeBytes += sizeBytes;
+    }
+
+    private void enqueue(Batch batch) {
+        if (queued.isEmpty()) {
+            loop.execute(this::flush);
+        }
+        batch.lane = batch.partition.lanes.nextClearBit(0);
+        batch.partition.lanes.set(batch.lane);
+        queued.add(batch);
     }
 
     private void flush() {
@@ -156,7 +171,9 @@ final class AppendQueue {
                 all.add(request);
                 open.put(to, alone ? null : request);
             }
-            batch.partition.open = null;
+            if (batch.partition.open == batch) {
+                batch.partition.open = null;
+            }
             request.batches.put(batch.id, batch);
             request.sizeBytes += batch.sizeBytes;
         }
@@ -219,6 +236,7 @@ final class AppendQueue {
                     .setRecords(MemoryRecords.readableRecords(first.change().batch(producerId, epoch, records)));
             first.expectedEnd().ifPresent(offset -> AppendCondition.add(data, offset));
             first.expectedVersion().ifPresent(version -> KeyCondition.add(data, version));
+            LeaderEpochTag.add(data, 0);
             TopicProduceData topic = request.topicData().find("", batch.id.topicId());
             if (topic == null) {
                 topic = new TopicProduceData().setTopicId(batch.id.topicId());
@@ -239,7 +257,9 @@ final class AppendQueue {
             if (merged && RECORD_ERRORS.contains(Errors.forCode(response.errorCode()))) {
                 add(part, false);
             } else if (merged && offset >= 0) {
-                part.result().complete(response.duplicate().setBaseOffset(offset));
+                PartitionProduceResponse own = response.duplicate().setBaseOffset(offset);
+                own.unknownTaggedFields().addAll(response.unknownTaggedFields());
+                part.result().complete(own);
                 offset += part.append().records().size();
             } else {
                 part.result().complete(response);
@@ -249,6 +269,9 @@ final class AppendQueue {
 
     private void release(Batch batch) {
         batch.partition.lanes.clear(batch.lane);
+        if (!batch.partition.waiting.isEmpty()) {
+            enqueue(batch.partition.waiting.remove());
+        }
         if (batch.partition.lanes.isEmpty()) {
             busy.remove(batch.id);
         }

@@ -19,6 +19,10 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -29,6 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class SharedWriter {
     private static final int DELETE_VERSION = 6;
     private static final int METADATA_VERSION = 12;
+    private static final int EPOCH_VERSION = 4;
 
     private final Requests requests;
     private final Supplier<ClusterImage> images;
@@ -104,6 +109,32 @@ public final class SharedWriter {
         return requests.send(broker, from, request, METADATA_VERSION, 0)
                 .thenApply(reply -> ((MetadataResponseData) reply.body())
                         .topics().stream().anyMatch(topic -> topic.errorCode() == Errors.NONE.code()));
+    }
+
+    /**
+     * Replaces the leader's epoch with that of the stream's last batch, so that an election does not change the end position.
+     * Must be called on the sender's loop.
+     */
+    CompletableFuture<StreamResult> withBatchEpoch(Sender from, StreamResult result) {
+        if (result.epoch() <= 0 || result.status().endOffset() <= 0) {
+            return CompletableFuture.completedFuture(result);
+        }
+        OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
+        request.topics()
+                .add(new OffsetForLeaderTopic()
+                        .setTopic(result.topic().name())
+                        .setPartitions(List.of(new OffsetForLeaderPartition().setLeaderEpoch(result.epoch() - 1))));
+        return requests.send(from, request, EPOCH_VERSION, 0).thenApply(reply -> {
+            var earlier = ((OffsetForLeaderEpochResponseData) reply.body())
+                    .topics()
+                    .iterator()
+                    .next()
+                    .partitions()
+                    .get(0);
+            return earlier.endOffset() >= result.status().endOffset()
+                    ? new StreamResult(result.topic(), result.status(), earlier.leaderEpoch())
+                    : result;
+        });
     }
 
     private static boolean succeeded(short errorCode, String message, Errors tolerated) {

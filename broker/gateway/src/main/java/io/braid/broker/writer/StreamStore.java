@@ -7,6 +7,7 @@ import io.braid.image.ShardImage;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
 import io.braid.protocol.stream.StreamStatus.Outcome;
@@ -169,7 +170,7 @@ public final class StreamStore {
         }
         if (created && !settings.expires() && settings.equals(creation.settings())) {
             return CompletableFuture.completedFuture(
-                    new StreamResult(topic, StreamStatus.stored(StreamChange.NONE, 0)));
+                    new StreamResult(topic, StreamStatus.stored(StreamChange.NONE, 0), -1));
         }
         return send(from, topic, List.of(), StreamChange.QUERY)
                 .thenApply(result ->
@@ -274,15 +275,20 @@ public final class StreamStore {
                 Append.of(topic, 0, records).with(values.isEmpty() ? change.with(StreamChange.NO_MESSAGES) : change);
         // An open stream continues after a marker, and a closed one ends before it.
         int offsets = change.has(StreamChange.CLOSES) ? values.size() : records.size();
-        return writer.append(from, append).thenApply(response -> {
+        return writer.append(from, append).thenCompose(response -> {
             Optional<StreamStatus> status = StreamStatus.in(response);
             Errors error = Errors.forCode(response.errorCode());
             if (status.isPresent() || error == Errors.NONE) {
-                return new StreamResult(
-                        topic, status.orElseGet(() -> StreamStatus.stored(change, response.baseOffset() + offsets)));
+                StreamResult result = new StreamResult(
+                        topic,
+                        status.orElseGet(() -> StreamStatus.stored(change, response.baseOffset() + offsets)),
+                        LeaderEpochTag.in(response));
+                return status.isPresent()
+                        ? writer.withBatchEpoch(from, result)
+                        : CompletableFuture.completedFuture(result);
             }
             if (error == Errors.UNKNOWN_TOPIC_ID || error == Errors.UNKNOWN_TOPIC_OR_PARTITION) {
-                return StreamResult.NOT_FOUND;
+                return CompletableFuture.completedFuture(StreamResult.NOT_FOUND);
             }
             throw error.exception(response.errorMessage());
         });

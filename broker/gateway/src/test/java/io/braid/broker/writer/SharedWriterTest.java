@@ -70,6 +70,24 @@ class SharedWriterTest {
     }
 
     @Test
+    void busyPartitionUsesFewProducerIdsAndDelaysNoOther() {
+        List<CompletableFuture<?>> all = new ArrayList<>();
+        for (int i = 0; i < 3 * AppendQueue.MAX_LANES; i++) {
+            all.add(append("127.0.0." + (1 + i / 2), 1));
+            channel.runPendingTasks();
+        }
+        all.add(append("127.0.0.1", 2));
+        channel.runPendingTasks();
+
+        assertThat(sent).hasSize(AppendQueue.MAX_LANES + 1);
+        while (!sent.isEmpty()) {
+            respond(Errors.NONE);
+        }
+        assertThat(all).allMatch(CompletableFuture::isDone);
+        assertThat(producerIds).isEqualTo(AppendQueue.MAX_LANES);
+    }
+
+    @Test
     void invalidRecordFailsOnlyItsOwnAppend() {
         var bad = append("127.0.0.1", 1);
         var good = append("127.0.0.1", 1);

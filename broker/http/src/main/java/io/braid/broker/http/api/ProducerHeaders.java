@@ -1,6 +1,7 @@
 package io.braid.broker.http.api;
 
 import io.braid.protocol.stream.NamedProducer;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -27,6 +28,16 @@ public final class ProducerHeaders {
             throw HttpError.invalid("Producer-Id is empty; give the producer a unique name");
         }
         return id.map(name -> NamedProducer.of(name, epoch.get(), sequence.get()));
+    }
+
+    /** Rejects an append that may be the retry of a forgotten producer. */
+    public static HttpError unknownProducer(HttpResponseStatus status, long epoch) {
+        return new HttpError(
+                        status,
+                        "UNKNOWN_PRODUCER",
+                        "the partition has forgotten producers with epochs up to " + epoch
+                                + ", so it cannot recognize a retry; if this data is not stored yet, send it with a higher Producer-Epoch and Producer-Seq 0")
+                .with("producer-epoch", Long.toString(epoch));
     }
 
     private static long number(String name, String text) {

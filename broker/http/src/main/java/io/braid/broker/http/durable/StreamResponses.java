@@ -9,6 +9,8 @@ import static io.netty.handler.codec.http.HttpResponseStatus.OK;
 import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.http.api.ProducerHeaders;
+import io.braid.broker.reader.Position;
 import io.braid.broker.writer.StreamResult;
 import io.braid.image.StreamSettings;
 import io.braid.protocol.stream.NamedProducer;
@@ -120,6 +122,7 @@ final class StreamResponses {
                                 Errors.PRODUCER_FENCED.name(),
                                 "a producer with the same Producer-Id has the later epoch " + epoch)
                         .with("producer-epoch", Long.toString(epoch));
+            case UNKNOWN_PRODUCER -> ProducerHeaders.unknownProducer(FORBIDDEN, epoch);
             case EPOCH_NOT_AT_ZERO ->
                 HttpError.invalid("a new Producer-Epoch must start with Producer-Seq 0, not " + received);
             case SEQUENCE_GAP ->
@@ -151,7 +154,9 @@ final class StreamResponses {
 
     private static Map<String, String> position(StreamResult result) {
         return position(
-                new StreamOffset(result.status().endOffset(), result.topic().id()),
+                new StreamOffset(
+                        new Position(result.status().endOffset(), result.epoch()),
+                        result.topic().id()),
                 result.status().closed());
     }
 

@@ -4,6 +4,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Position;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.reader.Subscription;
 import io.braid.broker.writer.StreamStore;
@@ -69,10 +70,10 @@ final class StreamSource {
         });
     }
 
-    private CompletableFuture<Long> start(ReadRequest request) {
-        StreamOffset given = request.offset().orElseGet(() -> new StreamOffset(0, topic.id()));
+    private CompletableFuture<Position> start(ReadRequest request) {
+        StreamOffset given = request.offset().orElseGet(() -> new StreamOffset(Position.at(0), topic.id()));
         if (given.topicId().equals(topic.id())) {
-            return CompletableFuture.completedFuture(given.offset());
+            return CompletableFuture.completedFuture(given.position());
         }
         if (!given.topicId().equals(topic.sourceId()) || given.topicId().equals(Uuid.ZERO_UUID)) {
             throw gone("TOPIC_RECREATED", "the offset belongs to another stream, or to a deleted one with this path");
@@ -84,22 +85,22 @@ final class StreamSource {
                             if (given.offset() > copied.get(0)) {
                                 throw outOfRange("the offset follows data that was not copied to this cluster");
                             }
-                            return given.offset();
+                            return Position.at(given.offset());
                         },
                         call.client().eventLoop());
     }
 
-    private CompletableFuture<Page> read(long from) {
+    private CompletableFuture<Page> read(Position from) {
         return reader.read(call.caller(), call.request().peer().loop(), topic, 0, from, CHUNK_BYTES);
     }
 
     Subscription subscribe(StreamOffset from) {
         return reader.subscribe(
-                call.caller(), call.request().peer().loop(), topic, Map.of(0, from.offset()), Optional.empty());
+                call.caller(), call.request().peer().loop(), topic, Map.of(0, from.position()), Optional.empty());
     }
 
     /** Restarts the time to live, notes a closure, and returns the end offset. */
-    private CompletableFuture<Long> touch() {
+    private CompletableFuture<Position> touch() {
         return store.describe(call.client().sender(), topic.name(), true).thenApply(result -> {
             if (!StreamResponses.found(result, topic.name()).topic().id().equals(topic.id())) {
                 throw StreamResponses.missing(topic.name());
@@ -107,7 +108,7 @@ final class StreamSource {
             if (result.status().closed()) {
                 finalOffset = result.status().endOffset();
             }
-            return result.status().endOffset();
+            return new Position(result.status().endOffset(), result.epoch());
         });
     }
 
@@ -132,7 +133,8 @@ final class StreamSource {
             finalOffset = page.closedAt();
         }
         if (page.truncated()) {
-            throw outOfRange("the offset is beyond the end of the stream");
+            throw outOfRange(
+                    "the offset is beyond the end of the stream, or follows data that an unclean election or a restore has removed");
         }
         if (resumes && page.overtaken() && page.requested() < finalOffset) {
             throw outOfRange("the data at the offset was deleted");
@@ -148,13 +150,17 @@ final class StreamSource {
                 shared ->
                         format.join(shared.records().stream().map(Record::value).toList()));
         return page.oversized().isEmpty()
-                ? chunk(body, page.next(), page.atEnd())
-                : chunk(body, page.oversized().get(0).offset(), false);
+                ? chunk(body, page.nextPosition(), page.atEnd())
+                : chunk(body, page.positionAt(page.oversized().get(0).offset()), false);
     }
 
-    private Chunk chunk(byte[] body, long next, boolean atEnd) {
-        boolean closed = next >= finalOffset;
-        return new Chunk(body, new StreamOffset(Math.min(next, finalOffset), topic.id()), closed || atEnd, closed);
+    private Chunk chunk(byte[] body, Position next, boolean atEnd) {
+        boolean closed = next.offset() >= finalOffset;
+        return new Chunk(
+                body,
+                new StreamOffset(new Position(Math.min(next.offset(), finalOffset), next.epoch()), topic.id()),
+                closed || atEnd,
+                closed);
     }
 
     private static HttpError outOfRange(String problem) {

@@ -60,7 +60,7 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
                 : OptionalInt.empty();
     }
 
-    private boolean usesIndex() {
+    boolean usesIndex() {
         // The starts at the end select few records of any key.
         boolean start =
                 switch (query.start().kind()) {

@@ -2,9 +2,12 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
 import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Position;
 import io.braid.broker.reader.Subscription;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -16,17 +19,18 @@ final class PartitionFeed implements EventFeed {
     /** The estimated size of an event without its record, and of each partition in its id. */
     private static final int EVENT_BYTES = 128;
 
-    private static final int POSITION_BYTES = 8;
+    private static final int POSITION_BYTES = 14;
 
     private final Client client;
     private final RecordQuery query;
     private final RecordDecoder decoder;
     private final String format;
-    private final Function<Map<Integer, Long>, Subscription> subscribe;
+    private final boolean sendsEpochs;
+    private final Function<Map<Integer, Position>, Subscription> subscribe;
     private Subscription subscription; // null until the stream has started
-    private Map<Integer, Long> start; // null afterward
+    private Map<Integer, Position> start; // null afterward
     private Set<ScanWarning> unsent;
-    /** The sum of the offsets that the client knows. A map would be most of an idle stream's memory. */
+    /** The sum of the offsets and epochs that the client knows. A map would be most of an idle stream's memory. */
     private long sentSum;
 
     /** @param format equal for the streams that encode the same records as the same events */
@@ -35,13 +39,15 @@ final class PartitionFeed implements EventFeed {
             RecordQuery query,
             RecordDecoder decoder,
             String format,
-            Function<Map<Integer, Long>, Subscription> subscribe,
-            Map<Integer, Long> start,
+            boolean sendsEpochs,
+            Function<Map<Integer, Position>, Subscription> subscribe,
+            Map<Integer, Position> start,
             Set<ScanWarning> warnings) {
         this.client = client;
         this.query = query;
         this.decoder = decoder;
         this.format = format;
+        this.sendsEpochs = sendsEpochs;
         this.subscribe = subscribe;
         this.start = start;
         this.unsent = warnings;
@@ -50,14 +56,32 @@ final class PartitionFeed implements EventFeed {
 
     @Override
     public void addPosition(EventChunk chunk) {
-        chunk.addPosition(Positions.text(start), start);
+        Map<Integer, Long> offsets = offsetsOf(start);
+        chunk.addPosition(Positions.text(offsets) + epochsOf(start), offsets);
+    }
+
+    /** Returns the suffix of an event id; see {@link TopicTag}. */
+    private String epochsOf(Map<Integer, Position> positions) {
+        StringJoiner text = new StringJoiner(",", "~", "").setEmptyValue("");
+        positions.forEach((partition, position) -> {
+            if (sendsEpochs && position.hasEpoch()) {
+                text.add(partition + ":" + position.epoch());
+            }
+        });
+        return text.toString();
+    }
+
+    private static Map<Integer, Long> offsetsOf(Map<Integer, Position> positions) {
+        Map<Integer, Long> offsets = new TreeMap<>();
+        positions.forEach((partition, position) -> offsets.put(partition, position.offset()));
+        return offsets;
     }
 
     @Override
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
         if (!unsent.isEmpty()) {
             EventChunk chunk = new EventChunk(query);
-            chunk.addWarnings(Positions.text(start), unsent);
+            chunk.addWarnings(Positions.text(offsetsOf(start)) + epochsOf(start), unsent);
             unsent = Set.of();
             return CompletableFuture.completedFuture(chunk);
         }
@@ -74,16 +98,17 @@ final class PartitionFeed implements EventFeed {
     /** Reports the records of other keys as read, so that a reconnecting client need not search them. */
     private EventChunk progress() {
         EventChunk chunk = new EventChunk(query);
-        Map<Integer, Long> positions = subscription.positions();
+        Map<Integer, Position> positions = subscription.positions();
         if (sum(positions) != sentSum) {
             sentSum = sum(positions);
-            chunk.addPosition(Positions.text(positions), positions);
+            Map<Integer, Long> offsets = offsetsOf(positions);
+            chunk.addPosition(Positions.text(offsets) + epochsOf(positions), offsets);
         }
         return chunk;
     }
 
     private CompletableFuture<EventChunk> onPage(Page page, LongConsumer charge) {
-        Map<Integer, Long> positions = subscription.positions();
+        Map<Integer, Position> positions = subscription.positions();
         long bytes =
                 page.sizeInBytes() + (long) page.records().size() * (EVENT_BYTES + POSITION_BYTES * positions.size());
         boolean plain = bytes <= FETCH_BYTES && !decoder.decodesAny(page.records());
@@ -91,7 +116,7 @@ final class PartitionFeed implements EventFeed {
             if (!plain || positions.size() > 1) {
                 return encode(page, positions, plain);
             }
-            positions.put(page.partition(), page.next());
+            positions.put(page.partition(), page.nextPosition());
             EventChunk chunk = new EventChunk(query);
             chunk.addEvents(
                     page.encoded(format, same -> encode(same, positions, true).toByteArray()));
@@ -109,7 +134,7 @@ final class PartitionFeed implements EventFeed {
                     return chunk;
                 })
                 .whenComplete((chunk, failure) -> {
-                    long next = positions.get(page.partition());
+                    long next = positions.get(page.partition()).offset();
                     if (failure != null || next < page.next()) {
                         subscription.putBack(failure == null ? page.startingAt(next) : page);
                     }
@@ -117,44 +142,51 @@ final class PartitionFeed implements EventFeed {
     }
 
     /** Encodes all of a page, or else as much as fits a chunk, and advances the positions. */
-    private EventChunk encode(Page page, Map<Integer, Long> positions, boolean all) {
+    private EventChunk encode(Page page, Map<Integer, Position> positions, boolean all) {
         EventChunk chunk = new EventChunk(query);
+        positions.put(page.partition(), page.nextPosition());
+        Map<Integer, Long> offsets = offsetsOf(positions);
+        addEvents(chunk, page, offsets, epochsOf(positions), all);
+        positions.put(page.partition(), page.positionAt(offsets.get(page.partition())));
+        return chunk;
+    }
+
+    private void addEvents(EventChunk chunk, Page page, Map<Integer, Long> positions, String epochs, boolean all) {
         int partition = page.partition();
         positions.put(partition, page.from());
         if (page.overtaken() || page.truncated()) {
             chunk.addWarnings(
-                    Positions.text(positions),
+                    Positions.text(positions) + epochs,
                     Set.of(page.overtaken() ? ScanWarning.RECORDS_DELETED : ScanWarning.LOG_TRUNCATED));
         }
         for (Record record : page.records()) {
             positions.put(partition, record.offset() + 1);
             if (query.filter().matches(partition, record, decoder)) {
                 chunk.addRecord(
-                        Positions.text(positions),
+                        Positions.text(positions) + epochs,
                         RecordReading.stored(partition, record, query.maxValue(), decoder)
                                 .orPlaceholder());
             }
             if (!all && !(chunk.hasRoom() && decoder.hasTime())) {
-                return chunk;
+                return;
             }
         }
         for (Page.Oversized batch : page.oversized()) {
             positions.put(partition, batch.offset() + 1);
             chunk.addRecord(
-                    Positions.text(positions),
+                    Positions.text(positions) + epochs,
                     StoredRecord.large(partition, batch.offset(), batch.timestampMs(), batch.sizeBytes()));
         }
         positions.put(partition, page.next());
         if (chunk.size() == 0) {
-            chunk.addPosition(Positions.text(positions), positions); // the filter matched no record
+            chunk.addPosition(Positions.text(positions) + epochs, positions); // the filter matched no record
         }
-        return chunk;
     }
 
-    private static long sum(Map<Integer, Long> positions) {
+    private static long sum(Map<Integer, Position> positions) {
         long sum = 0;
-        for (long offset : positions.values()) {
-            sum += offset;
+        for (Position position : positions.values()) {
+            sum += position.offset() + position.epoch();
         }
         return sum;
     }

@@ -7,7 +7,10 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
+import io.braid.broker.reader.Page;
+import io.braid.broker.reader.Position;
 import io.braid.broker.reader.SharedReader;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -115,8 +118,8 @@ record RecordStreams(
                 ? new KeyFilters(call, cluster, source, given, decoder).home()
                 : OptionalInt.empty();
         RecordQuery query = home.isPresent() ? given.inPartition(home.getAsInt()) : given;
-        boolean recreated =
-                forApplications && tag.isStale(last.orElse(call.query().text("from", "")));
+        String position = last.orElse(call.query().text("from", ""));
+        boolean recreated = forApplications && tag.isStale(position);
         Runnable check = () -> {
             authorize(caller, topic);
             TopicImage now = cluster.image()
@@ -130,7 +133,7 @@ record RecordStreams(
                         "the partitions of topic " + topic.name() + " have changed; reconnect with the last event id");
             }
         };
-        return feed(call, source, query, decoder).thenApply(feed -> stream -> {
+        return feed(call, source, query, decoder, tag.epochsIn(position)).thenApply(feed -> stream -> {
             EventChunk first = new EventChunk(query);
             first.addText(RETRY);
             if (recreated) {
@@ -143,32 +146,44 @@ record RecordStreams(
     }
 
     private CompletableFuture<EventFeed> feed(
-            Call call, RecordSource source, RecordQuery query, RecordDecoder decoder) {
+            Call call, RecordSource source, RecordQuery query, RecordDecoder decoder, Map<Integer, Long> epochs) {
         KeyFilters keys = new KeyFilters(call, cluster, source, query, decoder);
         Optional<byte[]> key = forApplications ? keys.storedKey() : Optional.empty();
-        EventFeed.ByOffset byOffset = (positions, warnings) -> new PartitionFeed(
+        boolean sendsEpochs =
+                query.tag().enabled() && cluster.image().metadataVersion() >= MetadataVersion.STREAM_STATE;
+        RecordQuery.Start start = query.start();
+        EventFeed.ByOffset byOffset = (offsets, warnings) -> new PartitionFeed(
                 call.client(),
                 query,
                 decoder,
-                format(call.query(), query),
+                sendsEpochs + format(call.query(), query),
+                sendsEpochs,
                 from -> reader.subscribe(call.caller(), call.request().peer().loop(), source.topic(), from, key),
-                positions,
+                withEpochs(offsets, start, epochs),
                 warnings);
-        return keys.feed(byOffset).thenCompose(indexed -> {
+        boolean resumes = start.kind() == RecordQuery.StartKind.POSITIONS && !start.fromSource() && !query.scans();
+        Map<Integer, Long> resumed = new TreeMap<>();
+        if (resumes) {
+            query.partitions()
+                    .forEach(partition ->
+                            resumed.put(partition, start.positions().getOrDefault(partition, 0L)));
+        }
+        // The key index compares no epochs, so only a subscription can rewind a reader.
+        CompletableFuture<Optional<EventFeed>> fromIndex = keys.usesIndex() && !epochs.isEmpty()
+                ? hasDiverged(call, source.topic(), withEpochs(resumed, start, epochs))
+                        .thenComposeAsync(
+                                diverged -> diverged
+                                        ? CompletableFuture.completedFuture(Optional.empty())
+                                        : keys.feed(byOffset),
+                                call.client().executor())
+                : keys.feed(byOffset);
+        return fromIndex.thenCompose(indexed -> {
             if (indexed.isPresent()) {
                 return CompletableFuture.completedFuture(indexed.get());
             }
-            RecordQuery.Start start = query.start();
-            if (forApplications
-                    && start.kind() == RecordQuery.StartKind.POSITIONS
-                    && !start.fromSource()
-                    && !query.scans()) {
+            if (resumes && (forApplications || !epochs.isEmpty())) {
                 // The subscription reports a position outside the log, so a reconnect needs no lookup.
-                Map<Integer, Long> from = new TreeMap<>();
-                query.partitions()
-                        .forEach(partition ->
-                                from.put(partition, start.positions().getOrDefault(partition, 0L)));
-                return CompletableFuture.completedFuture(byOffset.open(from, Set.of()));
+                return CompletableFuture.completedFuture(byOffset.open(resumed, Set.of()));
             }
             return query.scans()
                     ? readings.submit(
@@ -182,6 +197,33 @@ record RecordStreams(
                                     range.from(),
                                     ScanWarning.ofClamping(query.start().positions(), range.from())));
         });
+    }
+
+    /** Adds the client's epochs to the offsets that are still at its start. */
+    private static Map<Integer, Position> withEpochs(
+            Map<Integer, Long> offsets, RecordQuery.Start start, Map<Integer, Long> epochs) {
+        Map<Integer, Position> positions = new TreeMap<>();
+        offsets.forEach((partition, offset) -> positions.put(
+                partition,
+                offset.equals(start.positions().get(partition)) && epochs.containsKey(partition)
+                        ? new Position(offset, (int) Math.min(Integer.MAX_VALUE, epochs.get(partition)))
+                        : Position.at(offset)));
+        return positions;
+    }
+
+    /** Also returns true after a failure, which a subscription then retries or reports. */
+    private CompletableFuture<Boolean> hasDiverged(Call call, TopicImage topic, Map<Integer, Position> positions) {
+        var loop = call.request().peer().loop();
+        CompletableFuture<Boolean> diverged = CompletableFuture.completedFuture(false);
+        for (Map.Entry<Integer, Position> at : positions.entrySet()) {
+            diverged = diverged.thenComposeAsync(
+                    found -> found || !at.getValue().hasEpoch()
+                            ? CompletableFuture.completedFuture(found)
+                            : reader.read(call.caller(), loop, topic, at.getKey(), at.getValue(), 1)
+                                    .thenApply(Page::truncated),
+                    loop);
+        }
+        return diverged.exceptionally(failure -> true);
     }
 
     /** Describes everything that the events of records without a schema depend on. The lengths keep the texts apart. */

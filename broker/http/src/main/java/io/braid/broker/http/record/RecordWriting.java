@@ -203,6 +203,8 @@ final class RecordWriting {
         return Optional.ofNullable(
                 switch (status.outcome()) {
                     case DUPLICATE -> null;
+                    case UNKNOWN_PRODUCER ->
+                        ProducerHeaders.unknownProducer(HttpResponseStatus.CONFLICT, status.producerEpoch());
                     case NOT_FOUND -> Cluster.missing(topic.name());
                     case CLOSED ->
                         new HttpError(

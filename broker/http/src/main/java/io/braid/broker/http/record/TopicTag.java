@@ -3,6 +3,7 @@ package io.braid.broker.http.record;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
@@ -10,14 +11,14 @@ import org.apache.kafka.common.Uuid;
 /**
  * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the
  * same name. The id follows the offsets: {@code 0:17,3:5@Xc0VbAq3TlWb8yFhJ1n5Zg}. A position without an id is valid for
- * any topic. Immutable.
+ * any topic. An event id can end with the partitions' leader epochs, such as {@code ~0:2,3:1}. Immutable.
  *
  * @param topicId the id of the topic that currently has the name
  * @param sourceId the id of the topic that a link copied it from, whose positions are valid as far as it was copied
  * @param enabled whether responses include the id; false while the cluster may contain nodes that cannot parse it
  */
 record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
-    private static final Pattern TAGGED = Pattern.compile(".*@[A-Za-z0-9_-]{22}");
+    private static final Pattern TAGGED = Pattern.compile(".*@[A-Za-z0-9_-]{22}(~[0-9:,]*)?");
 
     static TopicTag of(TopicImage topic, ClusterImage image) {
         return new TopicTag(
@@ -39,15 +40,25 @@ record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
 
     /** Whether a position names the id of an unrelated topic. */
     boolean isStale(String position) {
-        return hasTopicId(position) && !position.endsWith(topicId) && !isFromSource(position);
+        return hasTopicId(position) && !position.contains("@" + topicId) && !isFromSource(position);
     }
 
     boolean isFromSource(String position) {
-        return sourceId.filter(id -> position.endsWith("@" + id)).isPresent();
+        return sourceId.filter(id -> position.contains("@" + id)).isPresent();
     }
 
-    String appendTo(String offsets) {
-        return enabled ? offsets + "@" + topicId : offsets;
+    /** Returns the leader epochs in a position of this topic. The epochs of a link's source have no meaning here. */
+    Map<Integer, Long> epochsIn(String position) {
+        return position.contains("@" + topicId + "~")
+                ? Positions.parse(position.substring(position.lastIndexOf('~') + 1))
+                : Map.of();
+    }
+
+    /** Adds the topic id after the offsets, and before any epochs. */
+    String appendTo(String position) {
+        int epochs = position.indexOf('~');
+        int end = epochs < 0 ? position.length() : epochs;
+        return enabled ? position.substring(0, end) + "@" + topicId + position.substring(end) : position;
     }
 
     String etag(long offset) {

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.reader.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StreamSyntaxTest {
     private static final int ROUNDS = Integer.getInteger("braid.stream.rounds", 10_000);
     private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    private static final StreamOffset OFFSET = new StreamOffset(17, new Uuid(1, -2));
+    private static final StreamOffset OFFSET = new StreamOffset(new Position(1234567, 10), new Uuid(1, -2));
 
     private final Random random = new Random(Long.getLong("braid.stream.seed", 1));
 
@@ -88,11 +89,12 @@ class StreamSyntaxTest {
 
     @Test
     void offsetsHaveOneSpellingThatSortsLikeTheirNumber() {
-        assertThat(OFFSET).hasToString("0000000000000000017_AAAAAAAAAAH__________g");
+        assertThat(OFFSET).hasToString("0000000000001234567_AAAAAAAAAAH__________g_0000000a");
         fuzz(() -> mutate(OFFSET.toString()), text -> {
             StreamOffset parsed = StreamOffset.parse("offset", text);
             assertThat(parsed).hasToString(text);
-            assertThat(new StreamOffset(parsed.offset() + 1 + random.nextInt(1000), parsed.topicId()).toString())
+            assertThat(new StreamOffset(Position.at(parsed.offset() + 1 + random.nextInt(1000)), parsed.topicId())
+                            .toString())
                     .isGreaterThan(text);
         });
     }

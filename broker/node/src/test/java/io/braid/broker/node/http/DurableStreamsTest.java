@@ -2,13 +2,18 @@ package io.braid.broker.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
+import io.braid.log.table.StreamState;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +23,8 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -177,6 +184,98 @@ class DurableStreamsTest {
         assertRejected(http.send("PUT", ROOT + "a_b", ""), 400, "collides");
         assertRejected(http.get(ROOT + "wide"), 400, "several partitions");
         assertRejected(http.get(ROOT + "a/b?offset=1" + end.substring(1)), 410, "beyond the end");
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.STATE,
+            of = "Named producers that a partition remembers",
+            value = StreamState.MAX_PRODUCERS,
+            unit = "producers",
+            error = "HTTP 403 or 409 for an unknown producer without a higher epoch")
+    void retryOfAForgottenProducerIsRejected() throws Exception {
+        write("PUT", "crowd", "[]");
+        for (int id = 0; id <= StreamState.MAX_PRODUCERS; id++) {
+            write("POST", "crowd", "1", producer(id, 0));
+        }
+
+        Reply retry = http.post(ROOT + "crowd", "1", producer(0, 0));
+
+        assertRejected(retry, 403, "UNKNOWN_PRODUCER");
+        assertThat(retry.header("producer-epoch")).isEqualTo("0");
+        assertRejected(http.post("/v1/topics/crowd/records", "{'value':1}", producer(0, 0)), 409, "UNKNOWN_PRODUCER");
+        assertThat(http.post(ROOT + "crowd", "1", producer(1, 0)).status()).isEqualTo(204);
+        assertThat(http.post(ROOT + "crowd", "1", producer(-1, 1)).status()).isEqualTo(200);
+        assertThat(http.get(ROOT + "crowd").json()).hasSize(StreamState.MAX_PRODUCERS + 2);
+    }
+
+    @Test
+    void queueOverAViewReceivesEachMessageOfClosedStreamsOnce() throws Exception {
+        admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1).configs(Map.of("view.of", "job."))))
+                .all()
+                .get();
+        String path = "/v1/queues/workers/receive";
+        String body = "{'topic':'jobs','waitMs':500}";
+        assertThat(http.post(path, body).status()).isEqualTo(200);
+        write("PUT", "job/a", "[]");
+        write("POST", "job/a", "[1,2]", producer(0, 0));
+        write("POST", "job/a", "[1,2]", producer(0, 0));
+        write("POST", "job/a", "", "stream-closed", "true");
+        write("PUT", "job/b", "3", "stream-closed", "true");
+
+        List<String> values = new ArrayList<>();
+        await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
+            http.post(path, body)
+                    .json()
+                    .get("records")
+                    .forEach(record -> values.add(record.get("value").asText()));
+            assertThat(values).containsExactlyInAnyOrder("1", "2", "3");
+        });
+    }
+
+    @Test
+    void quotaDelaysTheResponseToAnAppend() throws Exception {
+        write("PUT", "metered", "[]");
+        setQuota(10_000.0);
+        try {
+            long startNs = System.nanoTime();
+            write("POST", "metered", '"' + "x".repeat(125_000) + '"');
+
+            assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThan(Duration.ofSeconds(1));
+        } finally {
+            setQuota(null);
+        }
+    }
+
+    @Test
+    void prefixQuotaLimitsTheCreationOfStreams() throws Exception {
+        Reply rule = new TestHttpClient(node.adminAddress())
+                .send("PATCH", "/v1/quotas", "{\"entity\":{\"topic-prefix\":\"user.\"},\"limits\":{\"partitions\":1}}");
+        assertThat(rule.status()).as(rule.text()).isBetween(200, 204);
+        write("PUT", "user/1", "");
+
+        assertThat(http.send("PUT", ROOT + "user/2", "").error()).isEqualTo("POLICY_VIOLATION");
+        write("PUT", "guest/1", "");
+    }
+
+    @Test
+    void newStreamAcceptsAppendsOfUpToFourMebibytes() throws Exception {
+        write("PUT", "large", '"' + "x".repeat(4_000_000) + '"');
+
+        assertThat(http.post(ROOT + "large", '"' + "x".repeat(4 << 20) + '"').status())
+                .isEqualTo(413);
+    }
+
+    private void setQuota(Double rate) throws Exception {
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "http")),
+                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", rate)))))
+                .all()
+                .get();
+    }
+
+    private static String[] producer(int id, int epoch) {
+        return new String[] {"Producer-Id", "p" + id, "Producer-Epoch", "" + epoch, "Producer-Seq", "0"};
     }
 
     private static void assertRejected(Reply reply, int status, String cause) {

@@ -72,7 +72,7 @@ public record StreamCheck(StreamChange change, long ttlMs, boolean mayExpire, lo
             return Outcome.DUPLICATE;
         }
         NamedProducer producer = change.producer();
-        Outcome outcome = producer == null ? Outcome.ACCEPTED : decide(producer, state.producer(producer.id()));
+        Outcome outcome = producer == null ? Outcome.ACCEPTED : decide(producer, state);
         if (state.isClosed() && outcome != Outcome.STALE_EPOCH) {
             boolean repeated = producer == null ? change.has(StreamChange.NO_MESSAGES) : state.wasClosedBy(producer);
             return repeated ? Outcome.DUPLICATE : Outcome.CLOSED;
@@ -82,7 +82,13 @@ public record StreamCheck(StreamChange change, long ttlMs, boolean mayExpire, lo
         return outcome == Outcome.ACCEPTED && stale ? Outcome.STALE_STREAM_SEQ : outcome;
     }
 
-    private Outcome decide(NamedProducer sent, Optional<NamedProducer> known) {
+    private Outcome decide(NamedProducer sent, StreamState state) {
+        Optional<NamedProducer> known = state.producer(sent.id());
+        if (known.isEmpty()
+                ? sent.epoch() <= state.forgottenEpoch()
+                : sent.epoch() == known.get().epoch() && known.get().sequence() < 0) {
+            return Outcome.UNKNOWN_PRODUCER;
+        }
         boolean sparse = change.has(StreamChange.SPARSE);
         NamedProducer last = known.orElseGet(() -> new NamedProducer(sent.id(), sent.epoch(), -1));
         if (sent.epoch() < last.epoch()) {
@@ -106,7 +112,7 @@ public record StreamCheck(StreamChange change, long ttlMs, boolean mayExpire, lo
                 state.isClosed() ? state.closedAt() : endOffset,
                 state.isClosed(),
                 state.expiresAtMs(),
-                last.map(NamedProducer::epoch).orElse(-1L),
+                last.map(NamedProducer::epoch).orElse(state.forgottenEpoch()),
                 last.map(NamedProducer::sequence).orElse(-1L));
     }
 }

@@ -8,7 +8,9 @@ import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus.Outcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,6 +58,43 @@ class StreamCheckTest {
         assertThat(new StreamCheck(change, -1, false, 0).decide(state)).isEqualTo(expected);
     }
 
+    /** The link's first batch names 32 of the 33 producers, whose id is their epoch. */
+    @ParameterizedTest
+    @CsvSource({
+        "9, 0, 0, DUPLICATE",
+        "5, 0, 0, UNKNOWN_PRODUCER",
+        "5, 0, 1, ACCEPTED",
+        "9, 32, 32, UNKNOWN_PRODUCER",
+        "5, 32, 32, UNKNOWN_PRODUCER",
+        "5, 32, 33, ACCEPTED"
+    })
+    void lateLinkStoresNoRetryAgain(long logStart, long id, long epoch, Outcome expected) {
+        StreamState linked = StreamState.NONE.after(
+                withProducers(LongStream.range(0, 33)).forLink(logStart, 9).carriedBelow(logStart), 0);
+        StreamChange change = StreamChange.of(new NamedProducer(id, epoch, 0), null, false);
+
+        assertThat(new StreamCheck(change, -1, false, 0).decide(linked)).isEqualTo(expected);
+    }
+
+    @Test
+    void forgottenProducerCannotExhaustTheEpochs() {
+        assertThat(withProducers(LongStream.range((1L << 53) - 33, 1L << 53))
+                        .forLink(9, 9)
+                        .forgottenEpoch())
+                .isEqualTo(1L << 52);
+    }
+
+    private static StreamState withProducers(LongStream ids) {
+        return new StreamState(
+                0,
+                -1,
+                -1,
+                0,
+                new byte[0],
+                ids.mapToObj(id -> new NamedProducer(id, id, 0)).toList(),
+                -1);
+    }
+
     /** The time to live is 1,000 ms. */
     @ParameterizedTest
     @CsvSource({
@@ -68,7 +107,7 @@ class StreamCheckTest {
     })
     void useRenewsOnlyALiveStream(
             long usedUntilMs, long nowMs, boolean touches, boolean mayExpire, boolean expired, boolean renews) {
-        StreamState state = new StreamState(0, -1, -1, usedUntilMs, new byte[0], List.of());
+        StreamState state = new StreamState(0, -1, -1, usedUntilMs, new byte[0], List.of(), -1);
         StreamCheck check = new StreamCheck(touches ? StreamChange.TOUCH : StreamChange.QUERY, 1000, mayExpire, nowMs);
 
         assertThat(check.isExpired(state)).isEqualTo(expired);

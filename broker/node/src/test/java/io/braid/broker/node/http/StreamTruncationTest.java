@@ -1,0 +1,124 @@
+package io.braid.broker.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestHttpClient.Reply;
+import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Readers notice that an unclean election has reused their offsets, and notice nothing after a clean one. */
+@Timeout(180)
+class StreamTruncationTest {
+    private static final String STREAM = "/v1/stream/lossy";
+    private static final String RECORDS = "/v1/topics/lossy/records";
+    private static final String NEXT = "stream-next-offset";
+
+    private TestHttpClient http;
+
+    @Test
+    void readersReturnToThePointOfDivergence(@TempDir Path data) throws Exception {
+        try (TestCluster<TestNode> cluster =
+                        TestCluster.inThisJvm(data, 3, "stream.listener", "127.0.0.1:0", "shards.per.pool", "3");
+                Admin admin = cluster.node(3).admin()) {
+            admin.createTopics(List.of(new NewTopic("lossy", Map.of(0, List.of(1, 2)))
+                            .configs(Map.of("min.insync.replicas", "1", "key.index", "true"))))
+                    .all()
+                    .get();
+            cluster.awaitLatestMetadata();
+            cluster.awaitInSync("lossy", 2);
+            http = new TestHttpClient(cluster.node(3).streamAddress());
+            Iterator<String> live = follow(http, "");
+            append("kept");
+            String keptId = lastId(readUntil(live, "kept"));
+            String keptOffset = http.get(STREAM).header(NEXT);
+            int first = cluster.leader("lossy");
+            cluster.stop(first);
+            assertThat(http.send("HEAD", STREAM, "").header(NEXT)).isEqualTo(keptOffset);
+            append("lost");
+            String events = readUntil(live, "lost");
+            assertThat(events).doesNotContain("warnings");
+            String lostId = lastId(events);
+            String lostOffset = http.get(STREAM + "?offset=now").header(NEXT);
+
+            cluster.stop(3 - first);
+            cluster.start(first);
+            Waits.await("the election").ignoreExceptions().until(() -> {
+                admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition("lossy", 0)))
+                        .partitions()
+                        .get();
+                return cluster.leader("lossy") == first;
+            });
+            append("replacement");
+            for (String mode : List.of("false", "long-poll", "sse")) {
+                assertThat(http.get(STREAM + "?live=" + mode + "&offset=" + lostOffset)
+                                .status())
+                        .isEqualTo(410);
+            }
+            append("final");
+
+            TestHttpClient console = new TestHttpClient(cluster.node(3).adminAddress());
+            for (Iterator<String> reader : List.of(
+                    live,
+                    follow(http, "lastEventId=" + lostId),
+                    follow(http, "key=k&lastEventId=" + lostId),
+                    follow(console, "lastEventId=" + lostId))) {
+                assertThat(readUntil(reader, "final"))
+                        .containsSubsequence("LOG_TRUNCATED", "replacement")
+                        .doesNotContain("kept");
+            }
+            for (String id : List.of(keptId, keptId + "&key=k", keptId.substring(0, keptId.indexOf('~')), "0:1")) {
+                assertThat(readUntil(follow(http, "lastEventId=" + id), "final"))
+                        .contains("replacement")
+                        .doesNotContain("warnings", "kept");
+            }
+            assertThat(http.get(STREAM + "?offset=" + keptOffset).text()).isEqualTo("replacementfinal");
+            assertThat(readUntil(follow(http, "lastEventId=" + keptId + "999"), "final"))
+                    .as("an epoch that the log has never had")
+                    .containsSubsequence("LOG_TRUNCATED", "kept");
+        }
+    }
+
+    private void append(String value) throws Exception {
+        Reply reply = http.post(RECORDS, "{'key':'k','value':'" + value + "'}");
+        assertThat(reply.status()).as(reply.text()).isEqualTo(200);
+    }
+
+    /** Opens an event stream, which ends with the cluster. */
+    private static Iterator<String> follow(TestHttpClient node, String query) throws Exception {
+        return node.client()
+                .send(
+                        node.request(RECORDS + "?" + query, "accept", "text/event-stream")
+                                .build(),
+                        BodyHandlers.ofLines())
+                .body()
+                .iterator();
+    }
+
+    private static String readUntil(Iterator<String> lines, String value) {
+        StringBuilder text = new StringBuilder();
+        while (text.indexOf('"' + value + '"') < 0) {
+            text.append(lines.next()).append('\n');
+        }
+        return text.toString();
+    }
+
+    private static String lastId(String events) {
+        int start = events.lastIndexOf("id: ") + "id: ".length();
+        return events.substring(start, events.indexOf('\n', start));
+    }
+}
