@@ -225,10 +225,10 @@ class DurableStreamsTest {
 
         List<String> values = new ArrayList<>();
         await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
-            http.post(path, body)
-                    .json()
-                    .get("records")
-                    .forEach(record -> values.add(record.get("value").asText()));
+            for (var record : http.post(path, body).json().get("records")) {
+                values.add(record.get("value").asText());
+                http.post("/v1/queues/workers/acknowledge", "{'receipts':[" + record.get("receipt") + "]}");
+            }
             assertThat(values).containsExactlyInAnyOrder("1", "2", "3");
         });
     }
