@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -13,13 +14,18 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Combines topic creations. Each account has at most one CreateTopics request in flight, and the topics that arrive meanwhile form
- * the next one, so the number of Raft entries does not grow with the load. Owned by one event loop.
+ * the next one, so the number of Raft entries does not grow with the load. Thread-safe; results complete on any sender's loop.
  */
 final class CreationQueue {
     /** The last version whose response omits the topics' configs. */
     private static final int VERSION = 4;
 
     private static final int MAX_TOPICS = 1000;
+
+    /** A Raft entry costs far more than each of its topics, so the request after a busy one waits for more of them. */
+    private static final int BUSY_TOPICS = 4;
+
+    private static final int LINGER_MS = 3;
 
     private final Requests requests;
 
@@ -32,22 +38,29 @@ final class CreationQueue {
         this.requests = requests;
     }
 
-    void add(Pending pending) {
+    synchronized void add(Pending pending) {
         waiting.computeIfAbsent(pending.from().account(), account -> {
-                    pending.from().loop().execute(() -> sendNext(account));
+                    pending.from().loop().execute(() -> sendNext(pending.from()));
                     return new ArrayList<>();
                 })
                 .add(pending);
     }
 
-    private void sendNext(Sender.Account account) {
+    private synchronized List<Pending> take(Sender.Account account) {
         List<Pending> all = waiting.remove(account);
-        if (all.isEmpty()) {
+        int count = Math.min(all.size(), MAX_TOPICS);
+        if (count > 0) {
+            waiting.put(account, new ArrayList<>(all.subList(count, all.size())));
+        }
+        return all.subList(0, count);
+    }
+
+    private void sendNext(Sender from) {
+        List<Pending> sent = take(from.account());
+        if (sent.isEmpty()) {
             return;
         }
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(Requests.TIMEOUT_MS);
-        List<Pending> sent = all.subList(0, Math.min(all.size(), MAX_TOPICS));
-        waiting.put(account, new ArrayList<>(all.subList(sent.size(), all.size())));
         List<Pending> repeated = new ArrayList<>();
         List<Pending> distinct = new ArrayList<>();
         for (Pending pending : sent) {
@@ -58,7 +71,8 @@ final class CreationQueue {
                 repeated.add(pending);
             }
         }
-        var unused = requests.send(sent.get(0).from(), request, VERSION, 0)
+        var unused = requests.send(
+                        new Sender(sent.get(0).from().caller(), from.loop(), from.throttle()), request, VERSION, 0)
                 .thenAccept(reply -> {
                     distinct.forEach(pending -> pending.result().complete(resultOf(pending, reply)));
                     repeated.forEach(pending -> completeRepeated(pending, resultOf(pending, reply)));
@@ -67,7 +81,11 @@ final class CreationQueue {
                     if (failure != null) {
                         sent.forEach(pending -> pending.result().completeExceptionally(failure));
                     }
-                    sendNext(account);
+                    var unusedTimer = from.loop()
+                            .schedule(
+                                    () -> sendNext(from),
+                                    sent.size() < BUSY_TOPICS ? 0 : LINGER_MS,
+                                    TimeUnit.MILLISECONDS);
                 });
     }
 

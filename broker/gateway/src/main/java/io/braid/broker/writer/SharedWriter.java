@@ -38,9 +38,8 @@ public final class SharedWriter {
     private final Requests requests;
     private final Supplier<ClusterImage> images;
     private final Supplier<CompletableFuture<OptionalLong>> producerIds;
-    private final Map<EventExecutor, Queues> byLoop = new ConcurrentHashMap<>();
-
-    private record Queues(AppendQueue appends, CreationQueue creations) {}
+    private final Map<EventExecutor, AppendQueue> byLoop = new ConcurrentHashMap<>();
+    private final CreationQueue creations;
 
     /** @param producerIds allocates an unused id, or none if no controller is available */
     public SharedWriter(
@@ -48,6 +47,7 @@ public final class SharedWriter {
             Supplier<ClusterImage> images,
             Supplier<CompletableFuture<OptionalLong>> producerIds) {
         this.requests = new Requests(gateway);
+        this.creations = new CreationQueue(requests);
         this.images = images;
         this.producerIds = producerIds;
     }
@@ -65,9 +65,9 @@ public final class SharedWriter {
         }
         AppendQueue.Pending pending = new AppendQueue.Pending(from, append, new CompletableFuture<>());
         if (from.loop().inEventLoop()) {
-            queues(from).appends().add(pending, true);
+            appends(from).add(pending, true);
         } else {
-            from.loop().execute(() -> queues(from).appends().add(pending, true));
+            from.loop().execute(() -> appends(from).add(pending, true));
         }
         return pending.result();
     }
@@ -81,8 +81,9 @@ public final class SharedWriter {
                         .setName(key)
                         .setValue(value)));
         CreationQueue.Pending pending = new CreationQueue.Pending(from, topic, new CompletableFuture<>());
-        from.loop().execute(() -> queues(from).creations().add(pending));
+        creations.add(pending);
         return pending.result()
+                .whenCompleteAsync((result, failure) -> {}, from.loop())
                 .thenApply(result -> succeeded(result.errorCode(), result.errorMessage(), Errors.TOPIC_ALREADY_EXISTS));
     }
 
@@ -145,9 +146,7 @@ public final class SharedWriter {
         return error == Errors.NONE;
     }
 
-    private Queues queues(Sender from) {
-        return byLoop.computeIfAbsent(
-                from.loop(),
-                loop -> new Queues(new AppendQueue(loop, requests, images, producerIds), new CreationQueue(requests)));
+    private AppendQueue appends(Sender from) {
+        return byLoop.computeIfAbsent(from.loop(), loop -> new AppendQueue(loop, requests, images, producerIds));
     }
 }

@@ -1,11 +1,12 @@
 package io.braid.broker.http;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +23,17 @@ public final class EventStream {
     /** The time allowed to write one chunk. A slower client is disconnected and must reconnect. */
     private static final long MAX_SECONDS = 120;
 
+    private static final int MAX_COPIED_BYTES = 8 << 10;
+    private static final int CRLF = '\r' << 8 | '\n';
+
     private final Channel channel;
+    private final ReadGate chunked;
     private volatile BooleanSupplier allowed = () -> true;
     private volatile boolean ended;
 
-    EventStream(Channel channel) {
+    /** @param chunked the gate of an HTTP/1.1 connection, or null for another version */
+    EventStream(Channel channel, ReadGate chunked) {
+        this.chunked = chunked;
         this.channel = channel;
     }
 
@@ -45,7 +52,7 @@ public final class EventStream {
         onLoop(() -> {
             endIfDenied();
             if (!ended) {
-                write(new DefaultHttpContent(Unpooled.wrappedBuffer(text))).addListener(sent -> {
+                limit(write(text)).addListener(sent -> {
                     if (sent.isSuccess()) {
                         out.complete(null);
                     } else {
@@ -64,8 +71,18 @@ public final class EventStream {
         }
     }
 
-    private ChannelFuture write(HttpContent content) {
-        ChannelFuture write = channel.writeAndFlush(content);
+    /** Frames a small chunk itself, because Netty's encoder writes three buffers for each reader. */
+    private ChannelFuture write(byte[] text) {
+        if (chunked == null || text.length == 0 || text.length > MAX_COPIED_BYTES) {
+            return channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(text)));
+        }
+        String size = Integer.toHexString(text.length);
+        ByteBuf frame = channel.alloc().ioBuffer(size.length() + text.length + 2 * Short.BYTES);
+        ByteBufUtil.writeAscii(frame, size);
+        return chunked.write(frame.writeShort(CRLF).writeBytes(text).writeShort(CRLF));
+    }
+
+    private ChannelFuture limit(ChannelFuture write) {
         if (!write.isDone()) {
             Future<?> limit = channel.eventLoop().schedule(() -> channel.close(), MAX_SECONDS, TimeUnit.SECONDS);
             write.addListener(sent -> limit.cancel(false));
@@ -99,7 +116,8 @@ public final class EventStream {
         onLoop(() -> {
             if (!ended) {
                 ended = true;
-                write(LastHttpContent.EMPTY_LAST_CONTENT).addListener(ChannelFutureListener.CLOSE);
+                limit(channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT))
+                        .addListener(ChannelFutureListener.CLOSE);
             }
         });
     }

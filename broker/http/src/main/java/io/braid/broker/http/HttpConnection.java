@@ -579,9 +579,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             discardInput();
             deadline.cancel(false);
             done.run();
-            channel.write(
-                    response.streamHead(commonHeaders(), head.protocolVersion().equals(HttpVersion.HTTP_1_1)));
-            source.accept(new EventStream(channel));
+            boolean chunked = head.protocolVersion().equals(HttpVersion.HTTP_1_1);
+            channel.write(response.streamHead(commonHeaders(), chunked));
+            source.accept(new EventStream(channel, chunked ? gate : null));
             channel.flush();
         }
     }
