@@ -2,7 +2,6 @@ package io.braid.simulation.erasure;
 
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
-import io.braid.image.BrokerImage;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureStep;
 import io.braid.image.TopicScope;
@@ -31,12 +30,10 @@ import org.apache.kafka.common.Uuid;
 public final class ErasureWorkload implements Workload {
     public static final List<Bug> BUGS = List.of(
             new Bug(
-                    "receipt-omits-offline-broker",
-                    "an erasure completes while an offline broker still has the records",
+                    "receipt-ignores-brokers",
+                    "an erasure completes before the brokers have rewritten their segments",
                     "erasure",
-                    cluster -> Probes.around(
-                            "io.braid.broker.archive.erasure.ReceiptRules.obstacle",
-                            call -> call.argument(BrokerImage.class).fenced() ? "" : call.proceed())),
+                    cluster -> Probes.skip("io.braid.broker.archive.erasure.ReceiptRules.obstacle", "")),
             new Bug(
                     "erasure-matches-all-keys",
                     "an erasure also removes the records of other keys",
