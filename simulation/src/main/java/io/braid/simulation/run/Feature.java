@@ -50,6 +50,14 @@ public enum Feature {
      */
     COMPACTION(CompactionWorkload::new),
     /**
+     * Readers of topics and keys use each node's shared reader, stall, and resume on other nodes; named producers use
+     * its shared writer, and retry on other nodes.
+     *
+     * <p>Checks: no reader has a gap or a duplicate; only a log start moves a reader; a retry is stored once.
+     */
+    LIVE_STREAMS(LiveWorkload::new),
+
+    /**
      * Partitions move to shared or pinned shards and back, or change their replication factor; some moves are
      * redirected or cancelled.
      *
@@ -234,14 +242,6 @@ public enum Feature {
     APPLICATIONS(cluster -> new ApplicationWorkload(cluster, true)),
     /** The application of the same seed uses kafka-clients, as far as its guarantees go. That validates the checks. */
     KAFKA_APPLICATIONS(cluster -> new ApplicationWorkload(cluster, false)),
-    /**
-     * Readers of topics and keys use each node's shared reader, stall, and resume on other nodes; named producers use
-     * its shared writer, and retry on other nodes.
-     *
-     * <p>Checks: no reader has a gap or a duplicate; only a log start moves a reader; a retry is stored once.
-     */
-    LIVE_STREAMS(LiveWorkload::new),
-
     /**
      * Keys, topics and prefixes are erased from busy, idle and compacted topics, during open transactions and while a
      * replica is offline; some runs have a standby, whose link is paused. Mixed runs often add moves, and the archive
