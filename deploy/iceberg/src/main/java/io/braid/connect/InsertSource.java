@@ -1,7 +1,6 @@
 package io.braid.connect;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Map;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;

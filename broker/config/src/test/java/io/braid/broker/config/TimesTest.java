@@ -72,9 +72,9 @@ class TimesTest {
         assertThat(Times.timestamp(text)).isEqualTo(ms);
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"1", "2000", "3600000", "86400000", "999999999", "1000000000", "31536000000"})
-void timestampOfAWriteIsAlsoAPosition(String text) {
-assertThat(Times.position(text, NOW_MS, BERLIN)).isEqualTo(Times.timestamp(text));
-}
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "2000", "3600000", "86400000", "999999999", "1000000000", "31536000000"})
+    void timestampOfAWriteIsAlsoAPosition(String text) {
+        assertThat(Times.position(text, NOW_MS, BERLIN)).isEqualTo(Times.timestamp(text));
+    }
 }
