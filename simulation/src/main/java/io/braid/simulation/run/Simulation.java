@@ -89,6 +89,7 @@ final class Simulation {
         for (Workload workload : workloads) {
             workload.start();
         }
+        var unused = cluster.image(); // Remembers the topics, because no node may be running at the next call.
         List<Action> actions = workloads.stream()
                 .filter(workload -> workload != faults || scenario.isPresent() || !ActionMix.isCalm(world))
                 .flatMap(workload -> workload.actions().stream())
