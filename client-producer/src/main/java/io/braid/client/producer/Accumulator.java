@@ -85,7 +85,9 @@ final class Accumulator {
 
     /** Tracks a topic, which may have been packed. */
     TopicState newTopic(TopicRoute route) {
-        return rerouted(topics.track(table.topic(route.name()).orElse(route)));
+        TopicRoute current = table.topic(route.name()).orElse(route);
+        restartIfRecreated(current);
+        return rerouted(topics.track(current));
     }
 
     /**
@@ -101,6 +103,7 @@ final class Accumulator {
         if (identity.transactional() && topics.isExhausted() && !topics.isPacked(route.name())) {
             throw TransactionFailures.tooManyTopics(route.name());
         }
+        restartIfRecreated(route);
         return rerouted(topics.pack(route, nowS));
     }
 
@@ -129,6 +132,20 @@ final class Accumulator {
         if (!identity.transactional()) {
             identity(identity.equals(ProducerIdentity.ANONYMOUS) ? identity : ProducerIdentity.NONE);
         }
+    }
+
+    /**
+     * Starts a re-created topic at sequence 0, because a new leader delays any other first batch. This requires a new
+     * epoch, because a request that names the topic may already have reached it.
+     */
+    private void restartIfRecreated(TopicRoute route) {
+        if (topics.detectRecreation(route) && identity.id() >= 0 && !identity.transactional()) {
+            bumpEpoch();
+        }
+    }
+
+    private void bumpEpoch() {
+        identity(identity.isLast() ? ProducerIdentity.NONE : identity.next());
     }
 
     private TopicState rerouted(TopicState topic) {
@@ -505,8 +522,7 @@ final class Accumulator {
     /** Restarts the partition at sequence 0 in a new epoch. None of its remaining batches was appended. */
     private void resetSequences(PartitionState state) {
         if (state.identity.equals(identity)) {
-            identity = identity.isLast() ? ProducerIdentity.NONE : identity.next();
-            topics.clearSequences();
+            bumpEpoch();
         }
         state.identity = ProducerIdentity.NONE;
         state.nextSequence = 0;
@@ -586,6 +602,7 @@ final class Accumulator {
             if (topic != null) {
                 concerned[0] = true;
                 if (now != null) {
+                    restartIfRecreated(now);
                     topic.route(now);
                 } else {
                     topic.missing = true;

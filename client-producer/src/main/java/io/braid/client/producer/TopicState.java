@@ -3,6 +3,7 @@ package io.braid.client.producer;
 import io.braid.client.routing.TopicRoute;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The producer's state for one topic. The event loop replaces the route, which any thread may read. The other fields
@@ -24,6 +25,7 @@ final class TopicState {
     volatile boolean missing;
 
     private volatile TopicRoute route;
+    private Uuid sequencedId;
     private int stickyPartition = -1;
     private int stickyRoom;
     private boolean stickyFull;
@@ -32,6 +34,14 @@ final class TopicState {
         this.index = index;
         this.name = route.name();
         this.route = route;
+        this.sequencedId = route.id();
+    }
+
+    /** Records the topic's current id, and returns whether stored sequence numbers belong to an earlier one. */
+    boolean updateId(Uuid id) {
+        boolean changed = !sequencedId.equals(id);
+        sequencedId = id;
+        return changed && !sequences.isEmpty();
     }
 
     TopicRoute route() {

@@ -57,6 +57,18 @@ final class TopicStates {
         return topic;
     }
 
+    /** Returns whether a new route belongs to a re-created topic whose predecessor has left sequence numbers. */
+    boolean detectRecreation(TopicRoute route) {
+        TopicState topic = tracked.getOrDefault(route.name(), active.get(route.name()));
+        if (topic != null) {
+            return topic.updateId(route.id());
+        }
+        int entry = packed.find(route.name());
+        return entry != PackedTopics.NO_ENTRY
+                && packed.sequence(entry) != 0
+                && !packed.route(entry, route.name()).id().equals(route.id());
+    }
+
     /** Forgets a tracked topic that has neither batches nor sequence numbers. */
     void evict(TopicState topic) {
         tracked.remove(topic.name);
