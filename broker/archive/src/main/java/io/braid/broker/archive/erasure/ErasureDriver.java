@@ -16,10 +16,10 @@ import io.braid.image.ShardImage;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -200,18 +200,20 @@ final class ErasureDriver {
     }
 
     /** No leader reports for the archive of a removed shard. */
-    private OptionalInt removedShard(ObjectStore store, ClusterImage image) throws StoreException {
+    private List<Integer> removedShards(ObjectStore store, ClusterImage image) throws StoreException {
+        List<Integer> shards = new ArrayList<>();
         for (int pool = 0; pool < image.nextPoolId(); pool++) {
             int shard = ShardImage.id(pool, 0);
             if (image.wasRemoved(shard) && !emptyPools.get(pool)) {
-                if (!ObjectCopy.sizes(store, new ShardKeys(image.clusterId(), shard).prefix())
+                if (ObjectCopy.sizes(store, new ShardKeys(image.clusterId(), shard).prefix())
                         .isEmpty()) {
-                    return OptionalInt.of(shard);
+                    emptyPools.set(pool);
+                } else {
+                    shards.add(shard);
                 }
-                emptyPools.set(pool);
             }
         }
-        return OptionalInt.empty();
+        return shards;
     }
 
     /** Lists the second stores last, because a copy reports itself before it reads a point. */
@@ -231,14 +233,14 @@ final class ErasureDriver {
             return new ReceiptRules.Store(
                     PointIndex.list(store, image.clusterId()),
                     new CopyReports(store, image.clusterId()).list(),
-                    removedShard(store, image),
+                    removedShards(store, image),
                     "");
         } catch (StoreException e) {
             // Other messages have request ids, so each round would change every receipt.
             return new ReceiptRules.Store(
                     PointIndex.EMPTY,
                     Map.of(),
-                    OptionalInt.empty(),
+                    List.of(),
                     e.concernsOneObject()
                             ? e.getMessage()
                             : "the object store is unavailable; see braid storage status");

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
@@ -40,6 +39,7 @@ record ReceiptRules(
     static final String BROKER = "broker ";
     static final String DEAD_LETTERS = "dead letters";
     static final String ARCHIVE = "archive";
+    static final String REMOVED_SHARD = "removed shard ";
     static final String RESTORE_POINTS = "restore points";
     static final String SECOND_STORE = "second store ";
 
@@ -50,10 +50,10 @@ record ReceiptRules(
      * The state of the object store, which was read after the brokers had responded.
      *
      * @param copies the time of each second store's oldest point, by URL
-     * @param removedShard a removed shard that still has objects
+     * @param removedShards the removed shards that still have objects
      * @param failure the reason why the store could not be read, or ""
      */
-    record Store(PointIndex index, Map<String, Long> copies, OptionalInt removedShard, String failure) {}
+    record Store(PointIndex index, Map<String, Long> copies, List<Integer> removedShards, String failure) {}
 
     /** Returns the lines that have changed, if any. */
     Optional<ErasureProgressed> update(Erasure erasure) {
@@ -127,6 +127,9 @@ record ReceiptRules(
         if (!erasure.hasEnded(ARCHIVE)) {
             obstacles.put(ARCHIVE, cleanMs < 0 ? AFTER_REPLICAS : archiveObstacle(erasure, state));
         }
+        if (state.failure().isEmpty()) {
+            addRemovedShards(erasure, state, obstacles);
+        }
         String points = state.failure().isEmpty() ? pointObstacle(state.index(), cleanMs) : state.failure();
         obstacles.put(RESTORE_POINTS, points);
         state.copies()
@@ -140,10 +143,22 @@ record ReceiptRules(
                                         : points.isEmpty() ? "" : "waits for the restore points"));
     }
 
-    private String archiveObstacle(Erasure erasure, Store state) {
-        if (state.removedShard().isPresent()) {
-            return "the objects of the removed shard " + state.removedShard().getAsInt() + " are not deleted yet";
+    /** Lists the removed shards in the round that completes the archive. A shard that is removed later was already clean. */
+    private static void addRemovedShards(Erasure erasure, Store state, Map<String, String> obstacles) {
+        erasure.steps().stream()
+                .filter(step -> step.location().startsWith(REMOVED_SHARD))
+                .forEach(step -> obstacles.put(step.location(), ""));
+        boolean archiveCompletes = "".equals(obstacles.get(ARCHIVE));
+        for (int shard : state.removedShards()) {
+            if (archiveCompletes || obstacles.containsKey(REMOVED_SHARD + shard)) {
+                obstacles.put(
+                        REMOVED_SHARD + shard,
+                        "its objects stay for an hour, and until its restore points have expired");
+            }
         }
+    }
+
+    private String archiveObstacle(Erasure erasure, Store state) {
         return image.brokers().stream()
                 .filter(broker -> !broker.fenced())
                 .map(broker -> obstacle(broker, erasure, Finding::archiveObstacle))

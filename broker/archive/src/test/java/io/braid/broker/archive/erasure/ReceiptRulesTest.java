@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
 class ReceiptRulesTest {
@@ -27,6 +26,7 @@ class ReceiptRulesTest {
     private final long secondEpoch = controller.addBroker(2, "L", "h", 2);
     private PointIndex points = PointIndex.EMPTY;
     private Map<String, Long> copies = Map.of();
+    private List<Integer> removedShards = List.of();
     private String storeFailure = "";
     private boolean settled = true;
     private long nowMs = 1000;
@@ -49,7 +49,7 @@ class ReceiptRulesTest {
                         controller.image(),
                         findings,
                         settled,
-                        Optional.of(new ReceiptRules.Store(points, copies, OptionalInt.empty(), storeFailure)),
+                        Optional.of(new ReceiptRules.Store(points, copies, removedShards, storeFailure)),
                         ++nowMs)
                 .update(erasure)
                 .ifPresent(report -> erasure = erasure.withSteps(report.steps(), report.complete()));
@@ -88,6 +88,24 @@ class ReceiptRulesTest {
         assertThat(round("", "")).containsExactly("second store s3://vault");
         copies = Map.of("s3://vault", 5001L);
         assertThat(round("", "")).isEmpty();
+    }
+
+    @Test
+    void waitsOnlyForShardsThatWereRemovedBeforeTheArchiveWasClean() {
+        round("", "");
+        round("", "");
+        removedShards = List.of(1, 2);
+        assertThat(round("", "")).containsExactly("removed shard 1", "removed shard 2");
+
+        removedShards = List.of();
+        storeFailure = "down";
+        assertThat(round("", "")).contains("removed shard 1", "removed shard 2");
+        storeFailure = "";
+        removedShards = List.of(2, 3);
+        assertThat(round("", "")).containsExactly("removed shard 2");
+        removedShards = List.of(3);
+        round("", "");
+        assertThat(Receipts.state(erasure, nowMs)).isEqualTo("complete");
     }
 
     @Test
