@@ -33,6 +33,9 @@ final class PointOracle implements FaultyStore.Observer {
     private final ArchiveOracle archives;
     private final Map<String, Point> points = new TreeMap<>();
 
+    /** The attempts that had started when a broker first found each removed shard. */
+    private final Map<Integer, List<Point>> beforeRemoval = new TreeMap<>();
+
     /** A restore point, or an attempt to create one. */
     static final class Point {
         final PointId id;
@@ -55,6 +58,7 @@ final class PointOracle implements FaultyStore.Observer {
         world = cluster.world;
         ArchiveOracle.probe(cluster, BACKUP + "BackupAttempt.run", this::attempt);
         ArchiveOracle.probe(cluster, BACKUP + "ExpiryRules.expired", this::hastenExpiry);
+        ArchiveOracle.probe(cluster, BACKUP + "RemovedArchives.delete", this::hastenRemoval);
         ArchiveOracle.probe(cluster, BACKUP + "BackupExpiry.deleteRemains", this::deleteRemains);
         ArchiveOracle.probe(cluster, BACKUP + "BackupParticipant.pin", call -> {
             long startMs = world.nowMs();
@@ -116,6 +120,17 @@ final class PointOracle implements FaultyStore.Observer {
             }
         }
         return expired;
+    }
+
+    /** Skips the hour for which a removed shard's objects wait for pins, once no earlier attempt can add one. */
+    @SuppressWarnings("unchecked") // The field is read by reflection.
+    private Object hastenRemoval(Probes.Call call) throws Throwable {
+        int shard = call.argument(ShardKeys.class).shard();
+        if (beforeRemoval.computeIfAbsent(shard, id -> List.copyOf(points.values())).stream()
+                .allMatch(point -> world.nowMs() - FaultyStore.MAX_LATE_MS > point.endedMs)) {
+            Probes.read(call.self(), "foundMs", Map.class).put(shard, call.argument(Long.class) - DAY_MS);
+        }
+        return call.proceed();
     }
 
     private Object deleteRemains(Probes.Call call) throws Throwable {
