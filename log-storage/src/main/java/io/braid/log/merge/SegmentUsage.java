@@ -136,6 +136,7 @@ final class SegmentUsage {
                 return true;
             });
         }
+        countedMs = Math.min(countedMs, nowMs); // A copied segment may have been sealed by a faster clock.
         long deadBefore = deadBytes;
         extrapolate(totals, counts ? 1 : (double) index.batches() / totals.batches, segment);
         deadBytes += index.omittedBytes().orElse(0);
