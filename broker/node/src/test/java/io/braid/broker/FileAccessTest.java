@@ -35,7 +35,7 @@ class FileAccessTest {
             "RemoteStorageKeys|StoreUrl|TlsKeys",
             // Credentials, which the node only reads.
             "CaBundle|InitialUsers|JaasFile|ListenerTls|MetricsLogin|MutualTls",
-            "PermittedLogins|StoredKeys|TokenValidator");
+            "PermittedLogins|StoredKeys|StreamListener|TokenValidator");
 
     @ArchTest
     static final ArchRule onlyAdaptersUseTheDefaultFileSystem = noClasses()
