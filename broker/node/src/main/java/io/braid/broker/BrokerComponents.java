@@ -282,7 +282,11 @@ record BrokerComponents(
             BrokerContext node, ArchiveRole archive, LocalErasures local, Mirroring mirroring, Lifecycle list) {
         ErasureService service = list.add(new ErasureService(
                 new ErasureNode(
-                        node.config(), node.metadata(), archive.fenced().map(store -> store), mirroring::ranges),
+                        node.config(),
+                        node.metadata(),
+                        archive.fenced().map(store -> store),
+                        mirroring::ranges,
+                        () -> node.schemas().catchUp()),
                 local,
                 node.peers(),
                 node.authorizer(),

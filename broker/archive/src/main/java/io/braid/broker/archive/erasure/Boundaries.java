@@ -69,6 +69,7 @@ record Boundaries(ErasureNode node) {
 
     /** Returns the dead-letter topics that have records. */
     List<ErasureTarget> deadLetters() {
+        node.catchUp();
         return ErasureTarget.deadLetterTopics(node.image()).stream()
                 .map(topic -> target(Kind.DEAD_LETTERS, topic, read(partitions(topic, List.of()))))
                 .filter(target -> !target.ends().isEmpty())
@@ -84,6 +85,7 @@ record Boundaries(ErasureNode node) {
 
     /** Lowers the ends of a waiting erasure to this cluster's, because new records will use the offsets in between. */
     List<ErasureTarget> clamp(Erasure erasure) {
+        node.catchUp();
         requireStartable(erasure);
         return erasure.targets().stream()
                 .flatMap(target ->

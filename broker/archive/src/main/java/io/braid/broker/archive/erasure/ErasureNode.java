@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
@@ -24,12 +25,14 @@ import org.apache.kafka.common.errors.UnknownServerException;
  * The parts of a broker that erasures use.
  *
  * @param ranges queries the leaders of partitions; blocks
+ * @param latest completes once this broker has applied all committed metadata
  */
 public record ErasureNode(
         NodeConfig config,
         MetadataSource metadata,
         Optional<ObjectStore> store,
-        Function<List<Partition>, List<Range>> ranges) {
+        Function<List<Partition>, List<Range>> ranges,
+        Supplier<CompletableFuture<?>> latest) {
     private static final int REPORTS_PER_COMMAND = 200;
 
     int id() {
@@ -38,6 +41,14 @@ public record ErasureNode(
 
     ClusterImage image() {
         return metadata.image();
+    }
+
+    /** Call this before reading end offsets, because a replaced leader lacks acknowledged records. Blocks. */
+    void catchUp() {
+        if (await(latest.get().handle((done, failure) -> failure != null))) {
+            throw new BrokerNotAvailableException(
+                    "no controller has confirmed the partitions' leaders; check braid health");
+        }
     }
 
     /** Returns the default time from a request to its deadline. */

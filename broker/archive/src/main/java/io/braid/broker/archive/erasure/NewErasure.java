@@ -53,6 +53,7 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
     EraseResponse run() {
         authorize();
         validate();
+        node.catchUp();
         ClusterImage image = node.image();
         Optional<Erasure> earlier = image.erasures().get(request.id()).filter(this::isRepeated);
         if (earlier.isPresent()) {
