@@ -68,7 +68,7 @@ final class PartitionProduce extends ResolvedPartition {
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
         this.expectedEndOffset = AppendCondition.of(sent);
-        this.wantsEpoch = LeaderEpochTag.in(sent) >= 0;
+        this.wantsEpoch = !sent.unknownTaggedFields().isEmpty() && LeaderEpochTag.in(sent) >= 0;
         try {
             expectedVersion = KeyCondition.of(sent);
         } catch (IllegalArgumentException e) {
