@@ -29,7 +29,7 @@ for part in bin/braid conf/node.properties systemd/braid.service docs/guides/ins
   deploy/prometheus/alerts.yml deploy/grafana/dashboards/cluster.json; do
   [ -f "$home/$part" ] || fail "$part is missing"
 done
-diff -rq "$root/deploy" "$home/deploy" || fail "the deployment files differ from the source tree"
+diff -x target -rq "$root/deploy" "$home/deploy" || fail "the deployment files differ from the source tree"
 "$root/tests/install/manual_files.py" "$home" || fail "the archive lacks files that its manual uses"
 
 # check_libraries DIRECTORY: every jar on a manifest's class path must exist, and every library must have a known license.

@@ -18,7 +18,7 @@ def used_paths(text):
     for section in re.split(r"^## ", text, flags=re.MULTILINE):
         in_clone = "clone" in section or section.startswith("Test\n")
         for path in PATH.findall(section):
-            if not path.startswith("bin/kafka-") and not (in_clone and path.startswith(("tests/", "perf/"))):
+            if not path.startswith(("bin/kafka-", "deploy/iceberg/target/")) and not (in_clone and path.startswith(("tests/", "perf/"))):
                 yield path
 
 
