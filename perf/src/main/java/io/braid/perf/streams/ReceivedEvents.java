@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
  * event until it is complete. Owned by one thread.
  */
 final class ReceivedEvents {
-    private static final char MARK = '~';
+    private static final char MARK = '^';
 
     private final LongConsumer deliveries;
     private String incomplete = "";
@@ -21,7 +21,7 @@ final class ReceivedEvents {
         this.deliveries = deliveries;
     }
 
-    /** Returns a value such as {@code ~17~1234~xxx}, which needs no escaping in any of the APIs. */
+    /** Returns a value such as {@code ^17^1234^xxx}, which needs no escaping in any of the APIs. */
     static String value(long sequence, long dueNs, int bytes) {
         String head = "" + MARK + sequence + MARK + dueNs + MARK;
         return head + "x".repeat(Math.max(0, bytes - head.length()));
