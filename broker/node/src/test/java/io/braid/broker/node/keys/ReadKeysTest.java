@@ -54,6 +54,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.errors.RetriableException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -299,6 +300,7 @@ class ReadKeysTest {
         KeyQuery query = KeyQuery.history(topic, KEY, Integer.MAX_VALUE).withLimits(count, Integer.MAX_VALUE);
 
         var response = exchange(direct, request(topic, List.of(KEY), cluster.leader(topic)));
+        assertThat(response.error()).as(response.message()).isEqualTo(Errors.NONE);
         assertThat(response.results().get(0).more()).isTrue();
         assertThat(response.results().get(0).records().stream()
                         .mapToLong(KeyRecord::chargedBytes)
@@ -512,7 +514,16 @@ class ReadKeysTest {
                 broker, topic, keys, -1, false, -1, Uuid.ZERO_UUID, Map.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 
+    /** Repeats a request after the errors that clients retry, as when a merge replaces a segment during the read. */
     private static ReadKeysResponse exchange(ClusterClient client, ReadKeysRequest request) {
+        return Waits.await("a response without a transient error")
+                .until(
+                        () -> sendOnce(client, request),
+                        response -> response.error() == Errors.THROTTLING_QUOTA_EXCEEDED
+                                || !(response.error().exception() instanceof RetriableException));
+    }
+
+    private static ReadKeysResponse sendOnce(ClusterClient client, ReadKeysRequest request) {
         return (ReadKeysResponse) client.askBroker(
                         Math.max(1, request.broker()),
                         "keys",
