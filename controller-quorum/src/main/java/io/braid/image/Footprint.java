@@ -63,7 +63,11 @@ public final class Footprint {
     }
 
     public static long ofText(String text) {
-        return STRING + (text.chars().allMatch(c -> c <= 0xFF) ? 1L : 2L) * text.length();
+        int bits = 0;
+        for (int i = 0; i < text.length(); i++) {
+            bits |= text.charAt(i);
+        }
+        return STRING + (bits <= 0xFF ? 1L : 2L) * text.length();
     }
 
     /** Estimates the size of one topic's exceptions to its placement. */

@@ -28,6 +28,8 @@ record StreamHeaders(Function<String, Optional<String>> values) {
     private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,15}");
     private static final Pattern RFC_3339 =
             Pattern.compile("(?i)\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?(Z|[+-]\\d\\d:\\d\\d)");
+    private static final List<String> COMMON_TYPES =
+            List.of("application/json", "text/plain", "application/octet-stream");
     private static final Pattern MEDIA_TYPE = Pattern.compile("[\\w!#$&^.+-]+/[\\w!#$&^.+-]+([ \t]*;[\t -~]*)?");
 
     Optional<String> contentType() {
@@ -42,7 +44,8 @@ record StreamHeaders(Function<String, Optional<String>> values) {
     }
 
     static boolean isMediaType(String text) {
-        return text.length() <= MAX_TYPE_CHARS && MEDIA_TYPE.matcher(text).matches();
+        return COMMON_TYPES.contains(text)
+                || (text.length() <= MAX_TYPE_CHARS && MEDIA_TYPE.matcher(text).matches());
     }
 
     /** The protocol requires servers to ignore any other value. */

@@ -31,6 +31,11 @@ import org.apache.kafka.common.resource.ResourceType;
  * read topic files. Owned by one request.
  */
 public final class SubjectAccess {
+    private static final List<String> SUBJECT_KEYS = Stream.of(RecordPart.values())
+            .flatMap(part ->
+                    Stream.of(part.subjectKey().name(), part.strategyKey().name()))
+            .toList();
+
     private final Authorizer authorizer;
     private final Caller caller;
     private final ClusterImage image;
@@ -58,6 +63,9 @@ public final class SubjectAccess {
      * administrator may do so. Never blocks.
      */
     public static Optional<ApiError> deniedSetting(Authorizer authorizer, Caller caller, String key, String value) {
+        if (!SUBJECT_KEYS.contains(key)) {
+            return Optional.empty();
+        }
         Map<String, String> setting = Collections.singletonMap(key, value);
         // Rejections would reveal the fields of other users' schemas.
         if (Stream.of(RecordPart.values()).anyMatch(part -> part.strategy(setting) == SubjectStrategy.RECORD_NAME)
