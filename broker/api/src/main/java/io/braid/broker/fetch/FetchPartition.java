@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.replica.FetchInterest;
@@ -163,7 +164,7 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
 
     @Override
     public void onChange() {
-        onData(FetchSession.WAKE_IMMEDIATELY);
+        onData(DataSignal.WAKE_IMMEDIATELY);
     }
 
     int interestShard() {

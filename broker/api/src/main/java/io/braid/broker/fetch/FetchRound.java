@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.handler.LeaderEpochs;
+import io.braid.broker.handler.LongPoll;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.PartitionReads;
@@ -13,16 +14,15 @@ import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
-import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -31,8 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
  * partitions in their shards, reads from their {@link FetchSource}s, and then responds or waits.
  *
  * <p>The steps run on the connection's event loop, one at a time. Between two steps, shard threads take the snapshots
- * and a reader thread may read from disk, including the state of partitions that are not cached. A waiting round starts another pass when the shards have signaled enough new
- * bytes to the session, or at its deadline.
+ * and a reader thread may read from disk, including the state of partitions that are not cached. A parked round holds no
+ * records. It starts another pass when the shards have signaled enough new bytes to the session, or at its deadline.
  */
 final class FetchRound {
     /** Receives the partitions of the response with their records, at most once. */
@@ -40,40 +40,24 @@ final class FetchRound {
         void respond(List<FetchPartition> partitions);
     }
 
-    private enum State {
-        /** A pass is in flight. It ends in {@link FetchRound#conclude}, so nothing else may start one. */
-        READING,
-        /** The client knows a newer leader epoch than this broker. The pass restarts on new metadata or a timeout. */
-        AWAITING_METADATA,
-        /** The last pass found too few bytes. No records are held, and the deadline timer is running. */
-        AWAITING_DATA,
-        /** The response was sent or the connection was closed. This state is final. */
-        DONE
-    }
-
-    /** The pause after a pass in which a source filtered out everything. */
-    private static final int PAUSE_MS = 2;
-
     /** The event loop itself takes the snapshots of up to this many partitions if their shard threads are idle. */
     private static final int FEW_PARTITIONS = 128;
 
     /** The time for which a fetch without a minimum size waits for its first archived records. */
     private static final int DOWNLOAD_WAIT_MS = 5_000;
 
-    private final NodeRuntime runtime;
     private final FetchService service;
     private final FetchSession session;
     private final EventExecutor eventLoop;
     private final FetchParams params;
     private final ReadQuota quota;
     private final Responder responder;
+    private final LongPoll poll;
 
     /** The partitions that were unknown or denied on arrival. As in Kafka, their errors do not end the wait. */
     private final Set<FetchPartition> rejected = new HashSet<>();
 
-    private State state = State.READING;
     private int passes;
-    private long deadlineNs;
     private List<FetchPartition> candidates = List.of();
 
     /** The version of the metadata image in which the candidates were located. */
@@ -85,14 +69,6 @@ final class FetchRound {
     /** A round waits for newer metadata at most once. */
     private boolean waitedForImage;
 
-    /** Fires at the deadline; null unless the round has started to wait for data. */
-    private Future<?> timer;
-
-    /** Null unless the round has waited for the object store. */
-    private DownloadWatch downloads;
-
-    private boolean expired;
-
     FetchRound(
             FetchService service,
             FetchSession session,
@@ -100,13 +76,12 @@ final class FetchRound {
             FetchParams params,
             ReadQuota quota,
             Responder responder) {
-        this.runtime = NodeRuntime.of(eventLoop);
         this.service = service;
         this.session = session;
         this.eventLoop = eventLoop;
         this.params = params;
         this.quota = quota;
-        this.deadlineNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(params.maxWaitMs());
+        this.poll = new LongPoll(NodeRuntime.of(eventLoop), eventLoop, params.maxWaitMs(), this::pass);
         this.responder = responder;
         this.interested = params.keepsInterests();
     }
@@ -124,10 +99,9 @@ final class FetchRound {
     }
 
     private void pass() {
-        if (state == State.DONE) {
+        if (poll.isClosed()) {
             return;
         }
-        state = State.READING;
         passes++;
         candidates = params.fullResponse() ? session.takeAll() : session.takeReady();
         if (!service.image().hasTopicFiles() || !startLoadingTopics()) {
@@ -154,7 +128,7 @@ final class FetchRound {
     }
 
     private void takeSnapshots() {
-        if (state == State.DONE) {
+        if (poll.isClosed()) {
             return;
         }
         ClusterImage image = service.image();
@@ -216,8 +190,8 @@ final class FetchRound {
                 : snapshot;
     }
 
+    /** Restarts the pass when this broker knows the leader epochs that the client knows, or after a timeout. */
     private void awaitImage() {
-        state = State.AWAITING_METADATA;
         waitedForImage = true;
         List<FetchPartition> ahead = candidates;
         var unused = service.metadata()
@@ -270,7 +244,7 @@ final class FetchRound {
     }
 
     private void evaluate(PartitionReads<FetchPartition> reads) {
-        if (state == State.DONE) {
+        if (poll.isClosed()) {
             reads.discardCold();
             return;
         }
@@ -343,7 +317,7 @@ final class FetchRound {
     }
 
     private void conclude(FetchReader.ReadResult found) {
-        if (state == State.DONE) {
+        if (poll.isClosed()) {
             releaseRecords(found);
             return;
         }
@@ -352,11 +326,11 @@ final class FetchRound {
         boolean downloading = candidates.stream().anyMatch(p -> p.download() != null);
         // A client that does not long-poll would take an empty response for the end of the data.
         boolean needsDownload = downloading && found.bytes() == 0 && params.minBytes() <= 0;
-        if (needsDownload && downloads == null && !expired) {
-            deadlineNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(DOWNLOAD_WAIT_MS);
+        if (needsDownload) {
+            poll.restart(DOWNLOAD_WAIT_MS);
         }
         boolean enough = found.bytes() >= params.minBytes() && !needsDownload;
-        if (mustRespond || enough || (session.hasBacklog() && !needsDownload) || runtime.nowNs() - deadlineNs >= 0) {
+        if (mustRespond || enough || (session.hasBacklog() && !needsDownload) || poll.isDue()) {
             if (needsDownload && !mustRespond) {
                 candidates.stream().filter(p -> p.download() != null).forEach(FetchPartition::onStoreFailed);
             }
@@ -370,8 +344,10 @@ final class FetchRound {
                 }
             });
             if (downloading) {
-                downloads = downloads == null ? new DownloadWatch(session) : downloads;
-                downloads.watch(candidates);
+                session.newData()
+                        .wakeAfter(candidates.stream()
+                                .map(FetchPartition::download)
+                                .filter(Objects::nonNull));
             }
             await(params.minBytes() - found.bytes());
         }
@@ -427,41 +403,17 @@ final class FetchRound {
     }
 
     private void await(long bytes) {
-        if (!interested) {
+        if (!interested || missedDeletion(service.image())) {
             interested = true; // register with the shards in one more pass, so that no append is missed
             candidates.forEach(session::markReady);
             pass();
             return;
         }
-        if (missedDeletion(service.image())) {
-            candidates.forEach(session::markReady);
-            pass();
-            return;
-        }
-        state = State.AWAITING_DATA;
-        if (timer == null) {
+        if (!poll.hasParked()) {
             service.waiting().incrementAndGet();
-            long leftNs = Math.max(0, deadlineNs - runtime.nowNs());
-            timer = eventLoop.schedule(this::expire, leftNs, TimeUnit.NANOSECONDS);
         }
-        if (candidates.stream().anyMatch(p -> p.source().hasEntriesToFilter(p))) {
-            awaitAfterPause(bytes);
-        } else {
-            session.await(bytes, this::pass);
-        }
-    }
-
-    /** Pauses before waiting, so that not every entry that the source filters out starts a pass. */
-    private void awaitAfterPause(long bytes) {
-        int before = passes;
-        var unused = eventLoop.schedule(
-                () -> {
-                    if (state == State.AWAITING_DATA && passes == before) {
-                        session.await(bytes, this::pass);
-                    }
-                },
-                PAUSE_MS,
-                TimeUnit.MILLISECONDS);
+        boolean filters = candidates.stream().anyMatch(p -> p.source().hasEntriesToFilter(p));
+        poll.park(session.newData(), bytes, filters);
     }
 
     /** Returns whether a topic was deleted before this round registered with its shard, so that no signal will come. */
@@ -472,24 +424,13 @@ final class FetchRound {
 
     /** Moves the deadline to now. A pass that is in flight then responds with whatever it finds. */
     void expire() {
-        expired = true;
-        deadlineNs = runtime.nowNs();
-        if (state == State.AWAITING_DATA) {
-            session.stopWaiting();
-            pass();
-        }
+        poll.expire();
     }
 
     private void end() {
-        state = State.DONE;
-        session.stopWaiting();
-        if (downloads != null) {
-            downloads.close();
-        }
-        if (timer != null) {
+        session.newData().reset();
+        if (poll.close() && poll.hasParked()) {
             service.waiting().decrementAndGet();
-            timer.cancel(false);
-            timer = null;
         }
     }
 

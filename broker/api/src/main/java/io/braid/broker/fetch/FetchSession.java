@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.handler.DataSignal;
 import io.braid.image.TopicImage;
 import io.braid.protocol.HeapMeter;
 import java.util.ArrayDeque;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,9 +33,6 @@ final class FetchSession {
     /** The session id of a sessionless request. */
     static final int NO_SESSION = 0;
 
-    /** A byte count large enough to end any wait. */
-    static final int WAKE_IMMEDIATELY = 1 << 30;
-
     /** A session with up to this many partitions does not start to pack them. */
     private static final int SMALL_SESSION = 1024;
 
@@ -43,7 +40,6 @@ final class FetchSession {
     private static final int UNPACKED_RATIO = 16;
 
     private static final Comparator<FetchPartition> SERVED_LAST = Comparator.comparing(FetchPartition::served);
-    private static final long NOT_WAITING = Long.MAX_VALUE;
 
     private final int id;
     private final boolean byTopicId;
@@ -61,21 +57,20 @@ final class FetchSession {
 
     // Shared with shard threads.
     private final Queue<FetchPartition> signalled = new ConcurrentLinkedQueue<>();
-    private final AtomicLong newBytes = new AtomicLong();
-    private volatile long wakeAtBytes = NOT_WAITING;
+    private final DataSignal newData;
 
     private int epoch;
     private int size;
     private int peakUnpacked;
     private int dequeuedInRound;
     private long unpackedBytes;
-    private Runnable waiting;
 
     /** @param byTopicId whether the session's requests identify topics by id; a session never mixes ids and names */
     FetchSession(int id, boolean byTopicId, Executor eventLoop) {
         this.id = id;
         this.byTopicId = byTopicId;
         this.eventLoop = eventLoop;
+        this.newData = new DataSignal(eventLoop);
     }
 
     int id() {
@@ -197,7 +192,7 @@ final class FetchSession {
 
     /** Starts a pass: removes and returns the ready partitions, in the order in which they became ready. */
     List<FetchPartition> takeReady() {
-        newBytes.set(0);
+        newData.reset();
         drainSignals();
         boolean hadBacklog = packed.hasBacklog();
         FetchKey next;
@@ -304,18 +299,8 @@ final class FetchSession {
         drop(partition);
     }
 
-    /** Waits for {@code bytes} of new data; {@code onEnough} runs once on the event loop. */
-    void await(long bytes, Runnable onEnough) {
-        waiting = onEnough;
-        wakeAtBytes = Math.max(1, bytes);
-        if (newBytes.get() >= wakeAtBytes) {
-            wake();
-        }
-    }
-
-    void stopWaiting() {
-        waiting = null;
-        wakeAtBytes = NOT_WAITING;
+    DataSignal newData() {
+        return newData;
     }
 
     /**
@@ -327,18 +312,6 @@ final class FetchSession {
         if (partition != null) {
             signalled.add(partition);
         }
-        long total = newBytes.addAndGet(bytes);
-        long wanted = wakeAtBytes;
-        if (total >= wanted && total - bytes < wanted) {
-            eventLoop.execute(this::wake);
-        }
-    }
-
-    private void wake() {
-        Runnable run = waiting;
-        if (run != null && newBytes.get() >= wakeAtBytes) {
-            stopWaiting();
-            run.run();
-        }
+        newData.add(bytes);
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.replica.TopicInterest;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
@@ -137,6 +138,6 @@ final class PackedTopic implements TopicInterest {
 
     @Override
     public void onChange() {
-        onData(FetchSession.WAKE_IMMEDIATELY);
+        onData(DataSignal.WAKE_IMMEDIATELY);
     }
 }

@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ApiHandler;
 import io.braid.broker.handler.GatewayView;
+import io.braid.broker.handler.LongPoll;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -12,7 +13,6 @@ import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
-import io.netty.util.concurrent.Future;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.Errors;
@@ -66,8 +65,7 @@ public final class WatchHandler implements ApiHandler {
     private final class Watcher {
         private final ConnectionState connection;
         private Optional<RequestContext> parked = Optional.empty();
-        private Future<?> deadline; // the timeout of the parked request
-        private int topics;
+        private LongPoll poll; // of the parked request
         // the watched topics and shards; read by any thread
         private volatile Set<String> names = Set.of();
         private volatile IntPredicate scope = shard -> false;
@@ -82,40 +80,34 @@ public final class WatchHandler implements ApiHandler {
             names = new HashSet<>(visible);
             // Looking up thousands of topics would stall the event loop for each renewal, while shards rarely change.
             scope = visible.size() > FEW_TOPICS ? shard -> true : WatchScope.withoutBlocking(image, visible);
-            topics = request.known().size();
-            waitingTopics.addAndGet(topics);
+            waitingTopics.addAndGet(request.known().size());
             parked = Optional.of(ctx);
             waiting.add(this);
-            deadline = connection.eventLoop().schedule(() -> end(ctx), waitMs, TimeUnit.MILLISECONDS);
+            poll = new LongPoll(ctx.runtime(), connection.eventLoop(), waitMs, this::end);
+            poll.park();
             check(); // a change may have arrived between the first check and parking
         }
 
         /** Completes the parked request, even without changes. */
         void end() {
-            parked.ifPresent(this::end);
-        }
-
-        private void end(RequestContext ctx) {
-            if (parked.isPresent() && parked.get().equals(ctx)) {
-                unpark();
-                reply(ctx);
-            }
+            parked.ifPresent(this::complete);
         }
 
         /** Completes the parked request if there are changes. */
         void check() {
             parked.ifPresent(ctx -> {
                 if (stopped || hasChanges(ctx, state(request(ctx)))) {
-                    end(ctx);
+                    complete(ctx);
                 }
             });
         }
 
-        private void unpark() {
-            deadline.cancel(false);
+        private void complete(RequestContext ctx) {
+            poll.close();
             waiting.remove(this);
-            waitingTopics.addAndGet(-topics);
+            waitingTopics.addAndGet(-request(ctx).known().size());
             parked = Optional.empty();
+            reply(ctx);
         }
 
         void scheduleCheck() {

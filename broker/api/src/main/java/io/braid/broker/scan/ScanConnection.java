@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
@@ -10,11 +11,8 @@ import io.braid.protocol.network.RequestContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -26,17 +24,13 @@ final class ScanConnection {
     /** The heap of a watch with its reader, which counts as part of a fetch session. */
     private static final int WATCH_BYTES = 4 << 10;
 
-    /** Downloads start in the order of the requests, so watching the first ones is enough. */
-    private static final int MAX_DOWNLOADS = 64;
-
     private final ScanService service;
     private final Principal user;
     private final Function<TopicImage, MovedSet> moved;
     private final PatternRoutes patterns;
-    private final ScanSignal signal;
+    private final DataSignal signal;
     private final FetchBudget budget;
     private final AtomicLong unsentBytes = new AtomicLong();
-    private final Set<CompletableFuture<Void>> downloads = new HashSet<>();
     private final Random random = new Random(0);
     private final ArrayDeque<RequestContext> queued = new ArrayDeque<>();
     private final Int2ObjectHashMap<ShardWatch> watches = new Int2ObjectHashMap<>();
@@ -58,7 +52,7 @@ final class ScanConnection {
         this.user = state.principal();
         this.moved = moved;
         this.patterns = patterns;
-        this.signal = new ScanSignal(state.eventLoop());
+        this.signal = new DataSignal(state.eventLoop());
         this.budget = service.budget().forConnection(user);
     }
 
@@ -66,7 +60,7 @@ final class ScanConnection {
         return reader;
     }
 
-    ScanSignal signal() {
+    DataSignal signal() {
         return signal;
     }
 
@@ -94,15 +88,6 @@ final class ScanConnection {
             }
         }
         return watch;
-    }
-
-    /** Wakes the waiting scan when a download from the object store ends. */
-    void wakeAfter(CompletableFuture<Void> download) {
-        downloads.removeIf(CompletableFuture::isDone);
-        if (downloads.size() < MAX_DOWNLOADS && downloads.add(download)) {
-            ScanSignal waiting = signal; // A stalled download must not retain the connection.
-            var unused = download.whenComplete((done, failure) -> waiting.wake());
-        }
     }
 
     void onUnavailable(ShardWatch watch) {

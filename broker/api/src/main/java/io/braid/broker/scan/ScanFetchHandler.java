@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.handler.ApiHandler;
+import io.braid.broker.handler.DataSignal;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
@@ -33,7 +34,7 @@ public final class ScanFetchHandler implements ApiHandler {
         service.metadata().onImage((before, after) -> {
             patterns.onImage(before, after);
             moved.keySet().removeIf(id -> after.topic(id).isEmpty());
-            connections.forEach(connection -> connection.signal().wake());
+            connections.forEach(connection -> connection.signal().add(DataSignal.WAKE_IMMEDIATELY));
         });
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.LongPoll;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.Shards;
 import io.braid.image.ClusterImage;
@@ -13,9 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,21 +27,12 @@ import org.apache.kafka.common.protocol.Errors;
  * batches are recent, and it always starts and concludes a pass.
  */
 final class ScanRound {
-    private enum State {
-        /** A pass is in flight, so nothing else may start one. */
-        READING,
-        /** The last pass found too few bytes. No batches are held, and the timer is running. */
-        WAITING,
-        DONE
-    }
 
     /** The maximum wait while request memory is scarce. */
     private static final int SCARCE_MEMORY_WAIT_MS = 500;
 
     /** After this many passes, the round pauses before each wait, so that not every unselected batch starts a pass. */
     private static final int EAGER_PASSES = 8;
-
-    private static final int PAUSE_MS = 2;
 
     /** The event loop itself takes the snapshots of up to this many shards. */
     private static final int FEW_SHARDS = 128;
@@ -56,6 +46,7 @@ final class ScanRound {
     private final ScanMemory memory;
     private final ReadQuota quota;
     private final int maxBytes;
+    private final LongPoll poll;
     private final List<SelectionScan> selections = new ArrayList<>();
 
     /** The cursors of the shards in the current pass, and the scans of those that have entries to read. */
@@ -63,14 +54,9 @@ final class ScanRound {
 
     private final List<LogScan> scans = new ArrayList<>();
 
-    private State state = State.READING;
     private ScannedKeys keys = ScannedKeys.NONE;
     private long imageVersion = Long.MIN_VALUE;
-    private long deadlineNs;
     private int passes;
-
-    /** Null until the round waits. */
-    private Future<?> timer;
 
     ScanRound(ScanService service, ScanConnection connection, RequestContext context, ScanMemory memory) {
         this.runtime = context.runtime();
@@ -86,14 +72,14 @@ final class ScanRound {
                 Math.min(
                         request.maxBytes(),
                         Math.min(service.limits().maxResponseBytes(), ScanFetchHandler.MAX_RESPONSE_BYTES)));
+        int limitMs = context.isMemoryScarce()
+                ? SCARCE_MEMORY_WAIT_MS
+                : service.limits().maxWaitMs();
+        this.poll = new LongPoll(runtime, eventLoop, Math.min(request.maxWaitMs(), limitMs), () -> run(this::pass));
     }
 
     void start() {
         context.guardResponse(memory);
-        int limitMs = context.isMemoryScarce()
-                ? SCARCE_MEMORY_WAIT_MS
-                : service.limits().maxWaitMs();
-        deadlineNs = runtime.nowNs() + TimeUnit.MILLISECONDS.toNanos(Math.min(request.maxWaitMs(), limitMs));
         for (ScanFetchRequest.Selection selection : request.selections()) {
             selections.add(new SelectionScan(selection));
             keys = keys.with(selection);
@@ -103,18 +89,10 @@ final class ScanRound {
 
     /** Moves the deadline to now. A pass that is in flight then responds with whatever it finds. */
     void expire() {
-        deadlineNs = runtime.nowNs();
-        resume();
-    }
-
-    private void resume() {
-        if (state == State.WAITING) {
-            run(this::pass);
-        }
+        poll.expire();
     }
 
     private void pass() {
-        state = State.READING;
         passes++;
         if (context.connection().closed()) {
             respond(ScanFetchHandler.failure(Errors.NETWORK_EXCEPTION));
@@ -235,11 +213,14 @@ final class ScanRound {
             downloading |= scan.download().isPresent();
         }
         int missingBytes = Math.max(downloading ? 1 : 0, Math.min(request.minBytes(), maxBytes)) - bytes;
-        if (missingBytes <= 0 || nowNs - deadlineNs >= 0 || endsWait()) {
+        if (missingBytes <= 0 || poll.isDue() || endsWait()) {
             memory.hold(bytes + nameBytes);
             quota.charge(bytes);
             respond(response());
         } else {
+            if (downloading) {
+                connection.signal().wakeAfter(scans.stream().flatMap(scan -> scan.download().stream()));
+            }
             await(missingBytes);
         }
     }
@@ -250,30 +231,13 @@ final class ScanRound {
                 || active.stream().anyMatch(ShardCursor::endsWait);
     }
 
+    /** Releases the batches of this pass, and parks the round. */
     private void await(int bytes) {
-        state = State.WAITING;
-        for (ShardCursor cursor : active) {
-            if (cursor.scan() != null) {
-                cursor.scan().download().ifPresent(connection::wakeAfter);
-            }
-            cursor.endPass();
-        }
+        active.forEach(ShardCursor::endPass);
         active.clear();
         scans.clear();
         memory.hold(0);
-        if (timer == null) {
-            timer = eventLoop.schedule(this::expire, deadlineNs - runtime.nowNs(), TimeUnit.NANOSECONDS);
-        }
-        Runnable listen = () -> {
-            if (state == State.WAITING) {
-                connection.signal().await(bytes, this::resume);
-            }
-        };
-        if (passes <= EAGER_PASSES) {
-            listen.run();
-        } else {
-            var unused = eventLoop.schedule(listen, PAUSE_MS, TimeUnit.MILLISECONDS);
-        }
+        poll.park(connection.signal(), bytes, passes > EAGER_PASSES);
     }
 
     private ScanFetchResponse response() {
@@ -292,11 +256,7 @@ final class ScanRound {
     }
 
     private void end() {
-        if (state != State.DONE) {
-            state = State.DONE;
-            if (timer != null) {
-                timer.cancel(false);
-            }
+        if (poll.close()) {
             connection.signal().reset();
             connection.onRoundEnded();
         }

@@ -1,5 +1,6 @@
 package io.braid.broker.scan;
 
+import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.ViewMarks;
@@ -20,7 +21,7 @@ final class ShardWatch implements FetchInterest {
     private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final int shardId;
-    private final ScanSignal signal;
+    private final DataSignal signal;
     private final boolean kept;
 
     private volatile ScannedKeys topics = ScannedKeys.NONE;
@@ -38,7 +39,7 @@ final class ShardWatch implements FetchInterest {
     private LogOrderReader reader;
 
     /** @param kept whether the connection has the memory to keep this object between requests */
-    ShardWatch(int shardId, ScanSignal signal, boolean kept) {
+    ShardWatch(int shardId, DataSignal signal, boolean kept) {
         this.shardId = shardId;
         this.signal = signal;
         this.kept = kept;
@@ -109,6 +110,6 @@ final class ShardWatch implements FetchInterest {
 
     @Override
     public void onChange() {
-        onData(Integer.MAX_VALUE);
+        onData(DataSignal.WAKE_IMMEDIATELY);
     }
 }

@@ -51,7 +51,7 @@ class FetchSessionTest {
         AtomicInteger woken = new AtomicInteger();
         FetchPartition a = session.addOrGet(key(0));
         session.takeReady();
-        session.await(100, woken::incrementAndGet);
+        session.newData().await(100, woken::incrementAndGet);
 
         a.onData(60);
         runEventLoop();
@@ -71,7 +71,7 @@ class FetchSessionTest {
         session.takeReady();
         a.onData(5);
 
-        session.await(1, woken::incrementAndGet);
+        session.newData().await(1, woken::incrementAndGet);
 
         assertThat(woken).hasValue(1);
     }
@@ -81,7 +81,7 @@ class FetchSessionTest {
         AtomicInteger woken = new AtomicInteger();
         FetchPartition a = session.addOrGet(key(0));
         session.takeReady();
-        session.await(1 << 20, woken::incrementAndGet);
+        session.newData().await(1 << 20, woken::incrementAndGet);
 
         a.onChange();
         runEventLoop();

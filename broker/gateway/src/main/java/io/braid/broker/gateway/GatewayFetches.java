@@ -3,6 +3,7 @@ package io.braid.broker.gateway;
 import io.braid.broker.fetch.FetchHandler;
 import io.braid.broker.fetch.SessionRejections;
 import io.braid.broker.gateway.ForwardResult.Result;
+import io.braid.broker.handler.LongPoll;
 import io.braid.protocol.HeapMeter;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.RequestContext;
@@ -130,9 +131,8 @@ final class GatewayFetches {
         private final FetchRequestData request;
         private final SplitSession fetchSession;
         private final boolean all;
-        private final long deadlineMs;
+        private final LongPoll poll;
         private final Set<Integer> inFlight = new HashSet<>();
-        private boolean waitsEnded;
         private boolean sending;
 
         Round(RequestContext context, FetchRequestData request, SplitSession fetchSession, boolean all) {
@@ -140,11 +140,8 @@ final class GatewayFetches {
             this.request = request;
             this.fetchSession = fetchSession;
             this.all = all;
-            this.deadlineMs = client.runtime().monotonicMs() + Math.max(0, request.maxWaitMs());
-        }
-
-        private int leftMs() {
-            return (int) Math.max(0, deadlineMs - client.runtime().monotonicMs());
+            this.poll = new LongPoll(
+                    client.runtime(), context.connection().eventLoop(), request.maxWaitMs(), this::endWaits);
         }
 
         private void sendFetches() {
@@ -153,15 +150,15 @@ final class GatewayFetches {
         }
 
         private void sendFetches(ClusterMap map) {
-            Map<Integer, FetchRequestData> parts = fetchSession.parts(map, request, leftMs());
-            waitsEnded = false;
+            Map<Integer, FetchRequestData> parts = fetchSession.parts(map, request, poll.leftMs());
+            poll.parkWithoutTimer();
             inFlight.addAll(parts.keySet());
             sending = true; // responses may arrive synchronously
             parts.forEach((broker, part) ->
                     client.sendTo(broker, context, part, () -> !closed, served -> onServed(broker, served)));
             sending = false;
             if (fetchSession.lacksLeaders() && !inFlight.isEmpty()) {
-                client.onChange(leftMs(), this::endWaits);
+                client.onChange(poll.leftMs(), poll::wake);
             }
             completeOrRetry();
         }
@@ -180,7 +177,7 @@ final class GatewayFetches {
             if (!sending) {
                 if (!fetchSession.hasUpdates() && fetchSession.needsRetry() && !inFlight.isEmpty()) {
                     // Otherwise a moved partition would wait for the other leaders.
-                    client.onChange(GatewayClient.RETRY_MS, this::endWaits);
+                    client.onChange(GatewayClient.RETRY_MS, poll::wake);
                 }
                 completeOrRetry();
             }
@@ -188,26 +185,23 @@ final class GatewayFetches {
 
         /** Tells the leaders that still wait for data to respond now. */
         private void endWaits() {
-            if (!waitsEnded) {
-                waitsEnded = true;
-                List.copyOf(inFlight).forEach(client::endFetchWait);
-            }
+            List.copyOf(inFlight).forEach(client::endFetchWait);
         }
 
         private void completeOrRetry() {
             if (!inFlight.isEmpty()) {
                 if (fetchSession.hasUpdates()) {
-                    endWaits();
+                    poll.wake();
                 }
                 return;
             }
             if (fetchSession.hasUpdates()
                     || closed
-                    || leftMs() == 0
+                    || poll.isDue()
                     || !(fetchSession.needsRetry() || fetchSession.lacksLeaders())) {
                 done(context, fetchSession.response(all));
             } else {
-                client.onChange(fetchSession.needsRetry() ? GatewayClient.RETRY_MS : leftMs(), this::sendFetches);
+                client.onChange(fetchSession.needsRetry() ? GatewayClient.RETRY_MS : poll.leftMs(), this::sendFetches);
             }
         }
     }

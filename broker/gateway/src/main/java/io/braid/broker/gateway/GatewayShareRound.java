@@ -1,5 +1,6 @@
 package io.braid.broker.gateway;
 
+import io.braid.broker.handler.LongPoll;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.queue.session.ShareRequest;
 import io.braid.broker.queue.session.ShareResponse;
@@ -27,11 +28,11 @@ final class GatewayShareRound {
     private final ShareResponse response;
     private final ForwardedAcknowledgements acknowledgements;
     private final MergedDeliveries deliveries;
+    private final LongPoll poll;
 
     /** The leaders that are waiting for records and have not been told to respond. */
     private final Set<Integer> parked = new HashSet<>();
 
-    private long deadlineMs;
     private int fetchesInFlight;
     private boolean needsRetry;
     private ApiError leaderError = ApiError.NONE;
@@ -53,8 +54,7 @@ final class GatewayShareRound {
         this.response = new ShareResponse(request);
         this.acknowledgements = new ForwardedAcknowledgements(leaders, request);
         this.deliveries = new MergedDeliveries(request, acknowledgements);
-        this.deadlineMs =
-                request.context().runtime().monotonicMs() + request.data().maxWaitMs();
+        this.poll = request.newPoll(this::endWaits);
     }
 
     void start() {
@@ -81,7 +81,7 @@ final class GatewayShareRound {
         }
         List<LeaderShareSession> all = session.leaders(leaders.map());
         if (all.size() > 1
-                && (leftMs() == 0 || (session.hasBacklog && request.data().minBytes() <= 1))) {
+                && (poll.isDue() || (session.hasBacklog && request.data().minBytes() <= 1))) {
             fetchInTurn(all, 0);
         } else {
             fetchConcurrently(all);
@@ -90,17 +90,12 @@ final class GatewayShareRound {
 
     /** Responds as soon as the leaders have returned the records that are available now. */
     void expire() {
-        deadlineMs = request.context().runtime().monotonicMs();
-        endWaits();
+        poll.expire();
     }
 
     void abandon() {
         deliveries.returnAll();
         expire();
-    }
-
-    private int leftMs() {
-        return (int) Math.max(0, deadlineMs - request.context().runtime().monotonicMs());
     }
 
     private boolean isConnected() {
@@ -115,7 +110,7 @@ final class GatewayShareRound {
                     deliveries.recordsLeft(),
                     deliveries.bytesLeft(),
                     complete -> fetchInTurn(all, next + 1));
-        } else if (deliveries.isEmpty() && leftMs() > 0) {
+        } else if (deliveries.isEmpty() && !poll.isDue()) {
             fetchConcurrently(all);
         } else {
             endFetch();
@@ -127,17 +122,23 @@ final class GatewayShareRound {
         fetchesInFlight = all.size() + 1; // responses may arrive during the loop
         for (LeaderShareSession leader : all) {
             parked.add(leader.broker);
-            fetch(leader, leftMs(), deliveries.recordsLeft(), request.data().maxBytes() / all.size(), complete -> {
-                boolean unprompted = parked.remove(leader.broker);
-                // A leader also responds early without records, when it needs the client's acknowledgements.
-                if ((complete && unprompted) || !deliveries.isEmpty()) {
-                    expire();
-                } else if (!complete && !needsRetry) {
-                    needsRetry = true;
-                    leaders.onChange(GatewayClient.RETRY_MS, this::endWaits);
-                }
-                onConcurrentFetchEnded();
-            });
+            poll.parkWithoutTimer();
+            fetch(
+                    leader,
+                    poll.leftMs(),
+                    deliveries.recordsLeft(),
+                    request.data().maxBytes() / all.size(),
+                    complete -> {
+                        boolean unprompted = parked.remove(leader.broker);
+                        // A leader also responds early without records, when it needs the client's acknowledgements.
+                        if ((complete && unprompted) || !deliveries.isEmpty()) {
+                            expire();
+                        } else if (!complete && !needsRetry) {
+                            needsRetry = true;
+                            leaders.onChange(GatewayClient.RETRY_MS, poll::wake);
+                        }
+                        onConcurrentFetchEnded();
+                    });
         }
         onConcurrentFetchEnded();
     }
@@ -146,9 +147,9 @@ final class GatewayShareRound {
         if (--fetchesInFlight > 0) {
             return;
         }
-        if (needsRetry && deliveries.isEmpty() && leftMs() > 0) {
+        if (needsRetry && deliveries.isEmpty() && !poll.isDue()) {
             leaders.onChange(
-                    Math.min(leftMs(), GatewayClient.RETRY_MS),
+                    Math.min(poll.leftMs(), GatewayClient.RETRY_MS),
                     () -> fetchConcurrently(session.leaders(leaders.map())));
         } else {
             endFetch();

@@ -1,5 +1,6 @@
 package io.braid.broker.queue.session;
 
+import io.braid.broker.handler.LongPoll;
 import io.braid.broker.share.QueueId;
 import io.braid.protocol.message.ShareExtensions;
 import io.braid.protocol.network.RequestContext;
@@ -113,6 +114,11 @@ public record ShareRequest(
 
     public boolean wantsRecords() {
         return data.maxRecords() > 0 && !closes();
+    }
+
+    /** Starts the request's maximum wait. */
+    public LongPoll newPoll(Runnable onWake) {
+        return new LongPoll(context.runtime(), context.connection().eventLoop(), data.maxWaitMs(), onWake);
     }
 
     /** Returns whether the response must not exceed {@code MaxRecords} (KIP-1206). */

@@ -2,20 +2,18 @@ package io.braid.broker.queue.session;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.fetch.FetchBudget;
+import io.braid.broker.handler.LongPoll;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueDelivery.Delivery;
 import io.braid.image.ClusterImage;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -52,7 +50,6 @@ final class ShareRound {
     /** Limits the reservation of one visit, because clients request far more bytes than their records need. */
     private static final int MAX_VISIT_BYTES = 4 << 20;
 
-    private final NodeRuntime runtime;
     private final ShareServices services;
     private final ShareSession session;
     private final ShareRequest request;
@@ -62,17 +59,13 @@ final class ShareRound {
     private final LockedRecords locked;
     private final int maxBytes;
     private final long startNs;
+    private final LongPoll poll;
 
     // The next round visits these partitions again, as well as those with records.
     private final Set<SessionPartition> failed = new LinkedHashSet<>();
     private final Set<SessionPartition> reading = new LinkedHashSet<>();
     private final Set<SessionPartition> held = new LinkedHashSet<>();
 
-    /** The thread that resets this flag must resume the round. */
-    private final AtomicBoolean parked = new AtomicBoolean();
-
-    private Future<?> timer; // null until the round parks
-    private long maxWaitNs;
     private boolean interrupted;
     private boolean visited;
     private boolean full;
@@ -81,8 +74,7 @@ final class ShareRound {
     private int unfinished = 1;
 
     ShareRound(ShareServices services, ShareSession session, ShareRequest request, FetchBudget budget) {
-        this.runtime = request.context().runtime();
-        this.startNs = runtime.nowNs();
+        this.startNs = request.context().runtime().nowNs();
         this.services = services;
         this.session = session;
         this.request = request;
@@ -91,8 +83,7 @@ final class ShareRound {
         this.quota = services.quotas().apply(request.context());
         this.locked = new LockedRecords(services, request.member(), quota, budget);
         this.maxBytes = Math.max(1, request.data().maxBytes());
-        this.maxWaitNs =
-                TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.data().maxWaitMs()));
+        this.poll = request.newPoll(this::recheckReading);
     }
 
     void start() {
@@ -112,27 +103,19 @@ final class ShareRound {
         advance();
     }
 
-    /** Returns true if the round was parked and may read; the caller must then call {@link #resume}. Callable from any thread. */
+    /** Returns true if the round was parked and may read; the caller must then call {@link #advance}. Callable from any thread. */
     boolean claim() {
-        return parked.get() && mayRead() && parked.compareAndSet(true, false);
-    }
-
-    void resume() {
-        timer.cancel(false);
-        advance();
+        return poll.isParked() && mayRead() && poll.claim();
     }
 
     void endWait() {
         interrupted = true;
-        maxWaitNs = 0;
-        unpark();
+        poll.expire();
     }
 
-    private void unpark() {
-        if (parked.compareAndSet(true, false)) {
-            reading.forEach(session.ready()::addLast);
-            resume();
-        }
+    private void recheckReading() {
+        reading.forEach(session.ready()::addLast);
+        advance();
     }
 
     private boolean mayRead() {
@@ -141,7 +124,8 @@ final class ShareRound {
                 && !request.context().connection().closed();
     }
 
-    private void advance() {
+    /** Visits the next ready partitions, waits, or ends the fetch. */
+    void advance() {
         if (!request.wantsRecords()
                 || full
                 || locked.count() >= request.data().maxRecords()
@@ -150,8 +134,8 @@ final class ShareRound {
             onPartFinished();
             return;
         }
-        long elapsedNs = runtime.nowNs() - startNs;
-        while ((!visited || elapsedNs < maxWaitNs + READING_WAIT_NS) && hasReady()) {
+        long elapsedNs = poll.elapsedNs();
+        while ((!visited || elapsedNs < poll.maxWaitNs() + READING_WAIT_NS) && hasReady()) {
             List<SessionPartition> turn = session.ready().take();
             turn.removeIf(partition -> !admit(partition));
             if (!turn.isEmpty()) {
@@ -163,14 +147,17 @@ final class ShareRound {
         if (leftNs <= 0
                 || (locked.count() > 0 && locked.bytes() >= request.data().minBytes())) {
             onPartFinished();
-        } else if (locked.count() > 0) {
-            // Locks must not run down during the wait, and a later visit could not extend a partition's records in
-            // order.
-            locked.partitions().forEach(session.ready()::addLast);
-            locked.returnAll();
-            schedule(Math.min(leftNs, MIN_BYTES_PAUSE_NS), this::advance);
-        } else {
-            park(reading.isEmpty() ? leftNs : Math.min(leftNs, Math.max(READING_RECHECK_NS, elapsedNs)));
+            return;
+        }
+        try {
+            if (locked.count() > 0) {
+                pause(Math.min(leftNs, MIN_BYTES_PAUSE_NS));
+            } else {
+                long recheckNs = reading.isEmpty() ? leftNs : Math.max(READING_RECHECK_NS, elapsedNs);
+                poll.parkFor(Math.min(leftNs, recheckNs), session.serial());
+            }
+        } catch (RejectedExecutionException e) {
+            onPartFinished(); // The node is stopping.
         }
     }
 
@@ -181,34 +168,27 @@ final class ShareRound {
                         && session.unpack(MAX_UNPACKED));
     }
 
-    private void park(long delayNs) {
-        parked.set(schedule(delayNs, this::unpark));
-    }
-
     /** Returns the total time that the round may wait, given the states of its queues. */
     private long waitNs() {
         if (!reading.isEmpty() && !interrupted && locked.count() == 0) {
-            return Math.max(maxWaitNs, READING_WAIT_NS);
+            return Math.max(poll.maxWaitNs(), READING_WAIT_NS);
         }
         if (!held.isEmpty() && !request.isSessionless()) {
             return Math.min(
-                    maxWaitNs, Math.max(HELD_WAIT_NS, (startNs - session.lastDeliveryNs()) / HELD_WAIT_DIVISOR));
+                    poll.maxWaitNs(), Math.max(HELD_WAIT_NS, (startNs - session.lastDeliveryNs()) / HELD_WAIT_DIVISOR));
         }
-        return maxWaitNs;
+        return poll.maxWaitNs();
     }
 
-    /** Schedules the next step. Ends the fetch and returns false if the node is shutting down. */
-    private boolean schedule(long delayNs, Runnable step) {
-        try {
-            timer = request.context()
-                    .connection()
-                    .eventLoop()
-                    .schedule(() -> session.serial().execute(step), delayNs, TimeUnit.NANOSECONDS);
-            return true;
-        } catch (RejectedExecutionException e) {
-            onPartFinished();
-            return false;
-        }
+    /** Returns the records to their queues and tries again later. A parked round would be woken by its own records. */
+    private void pause(long delayNs) {
+        // Locks must not run down during the wait, and a later visit could not extend a partition's records in order.
+        locked.partitions().forEach(session.ready()::addLast);
+        locked.returnAll();
+        var unused = request.context()
+                .connection()
+                .eventLoop()
+                .schedule(() -> session.serial().execute(this::advance), delayNs, TimeUnit.NANOSECONDS);
     }
 
     /** Returns whether to visit a partition in this turn. */
@@ -225,7 +205,7 @@ final class ShareRound {
             fail(partition, error);
             // An erasure can take hours, and clients repeat a failed fetch immediately.
             if (session.hasOnly(failed.size()) && error.error() != Errors.KAFKA_STORAGE_ERROR) {
-                maxWaitNs = 0;
+                poll.expire();
             }
             return false;
         }
@@ -303,7 +283,7 @@ final class ShareRound {
         failed.add(partition);
         response.setFetchError(partition.queue(), error);
         if (PartitionLeaderHints.isStale(error.error())) {
-            maxWaitNs = 0;
+            poll.expire();
         }
     }
 
@@ -311,6 +291,7 @@ final class ShareRound {
         if (--unfinished > 0) {
             return;
         }
+        poll.close();
         for (Set<SessionPartition> again : List.of(reading, held, failed, locked.partitions())) {
             again.forEach(session.ready()::addLast);
         }

@@ -103,7 +103,7 @@ final class ShareSession implements TopicWaiter {
             ready.addLast(partition);
             // A round may have parked since the first attempt.
             if (claimed || (round != null && round.claim())) {
-                round.resume();
+                round.advance();
             }
         });
         return claimed;
@@ -133,7 +133,7 @@ final class ShareSession implements TopicWaiter {
 
     private void resumeRound() {
         if (round != null && round.claim()) {
-            round.resume();
+            round.advance();
         }
     }
 
