@@ -67,8 +67,7 @@ final class TransactionOracle {
 
     private void onBatches(Probes.Call call) {
         TransactionalWriter writer = call.argument(AppendTask.class).writer().orElseThrow();
-        int shard = Probes.read(call.self(), "host", TransactionParticipant.Host.class)
-                .shardId();
+        int shard = Probes.read(call.self(), "host.shardId", Integer.class);
         Admission needed = new Admission(writer.producerId(), writer.producerEpoch(), shard);
         world.check(
                 admissions.contains(needed),

@@ -57,12 +57,12 @@ final class PartitionOracle {
                 "broker.shard.ShardReads.snapshot",
                 (machine, call, result) ->
                         onReported(machine, call.self(), call.argument(Integer.class), (PartitionSnapshot) result));
-        probes.before("broker.shard.ParkedAppends.add", (machine, call, result) -> parked(machine)
+        probes.before("broker.shard.ParkedAppends.holds", (machine, call, result) -> parked(machine)
                 .add(call.argument(AppendTask.class)));
-        probes.before("broker.shard.ParkedAppends.reject", (machine, call, result) -> parked(machine)
-                .remove(call.argument(AppendTask.class)));
+        probes.before("broker.shard.AppendTask.reject", (machine, call, result) -> parked(machine)
+                .remove((AppendTask) call.self()));
         probes.before(
-                "broker.shard.ShardAppends.proceed",
+                "broker.shard.LinkAppends.holds", // the stage after ParkedAppends
                 (machine, call, result) -> onReleased(machine, call.argument(AppendTask.class)));
         probes.count("broker.shard.ParkedAppends.onLoaded", "appends parked");
     }

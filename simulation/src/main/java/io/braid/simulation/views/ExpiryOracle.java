@@ -51,16 +51,16 @@ final class ExpiryOracle {
             cluster.caller()
                     .flatMap(machine -> cluster.image().topic(call.argument(Uuid.class)))
                     .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX)
-                            && host(call).leaderEpoch() >= 0)
+                            && leads(call))
                     .ifPresent(topic -> onPurge(topic, call));
             return call.proceed();
         });
         Probes.after("io.braid.broker.shard.FollowedDeletions.giveUp", call -> cluster.caller()
-                .ifPresent(machine -> unreadableShards.add(host(call).shardId())));
+                .ifPresent(machine -> unreadableShards.add(shardId(call))));
         Probes.after("io.braid.broker.shard.ShardRetention.start", call -> {
-            if (verifying && cluster.caller().isPresent() && host(call).leaderEpoch() >= 0) {
+            if (verifying && cluster.caller().isPresent() && leads(call)) {
                 marks.put(
-                        host(call).shardId(),
+                        shardId(call),
                         logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
             }
         });
@@ -70,15 +70,16 @@ final class ExpiryOracle {
         int storedAs = (Integer) call.arguments()[1];
         long to = (Long) call.arguments()[2];
         purges.add(new Purge(
-                host(call).shardId(),
+                shardId(call),
                 topic.name(),
                 topic.relocations().partitionOf(storedAs),
                 logStart(call, topic.id(), storedAs),
                 to < 0 ? Long.MAX_VALUE : to));
     }
 
-    private static TransactionParticipant.Host host(Probes.Call call) {
-        return Probes.read(call.self(), "host", TransactionParticipant.Host.class);
+private static int shardId(Probes.Call call) { return Probes.read(call.self(), "host.shardId", Integer.class); }
+
+private static boolean leads(Probes.Call call) { return Probes.read(call.self(), "replica", ShardReplica.class).leads();
     }
 
     private static long logStart(Probes.Call call, Uuid topic, int storedAs) {

@@ -421,16 +421,20 @@ public final class ProduceHandler implements ApiHandler {
         for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
             MetadataFence fence = MetadataFence.of(validated, each.getKey(), image);
             each.getValue().forEach(append -> append.fencedBy(fence).sentBy(ctx.principal()));
-            tasks.put(each.getKey(), new AppendTask(each.getValue(), allAcks, deadlineMs, writer, completion));
+            tasks.put(
+                    each.getKey(),
+                    new AppendTask(each.getValue(), allAcks, deadlineMs, writer, Optional.empty(), completion));
         }
         shards.append(tasks);
         for (PartitionProduce p : byKey) {
             p.append().fencedBy(MetadataFence.of(validated, p.shardId(), image));
             TopicImage topic = validated.topic(p.topicId()).orElseThrow();
-            shards.appendToKey(
+            KeyedAppend.Lookup lookup =
+                    keys.of(topic, p.partition(), p.append().keyCheck().key());
+            shards.append(
                     p.shardId(),
-                    new AppendTask(List.of(p.append()), true, deadlineMs, completion),
-                    keys.of(topic, p.partition(), p.append().keyCheck().key()));
+                    new AppendTask(
+                            List.of(p.append()), true, deadlineMs, Optional.empty(), Optional.of(lookup), completion));
         }
         completion.onSubmitted();
     }

@@ -157,7 +157,7 @@ final class Arrivals {
     }
 
     private void takeOver(CopyKey key, Arrival arrival, Handover handover, Consumer<MoveResponse> respond) {
-        Set<Long> open = host.replica().copies().ownTransactions(row(key));
+        Set<Long> open = host.copies().ownTransactions(row(key));
         List<Writer> writers = handover.writers().stream()
                 .filter(writer -> open.contains(writer.producerId()))
                 .toList();

@@ -137,7 +137,7 @@ final class Departure extends MoveTask {
 
     /** Returns whether batches were deleted before they were copied. The target would have stale producers and transactions. */
     private boolean isOutrun() {
-        long logStart = host.replica().copies().position(row()).logStartOffset();
+        long logStart = host.copies().position(row()).logStartOffset();
         return logStart > gap.join() || (copiedEnd > headersEnd && logStart > copiedEnd);
     }
 
@@ -185,7 +185,7 @@ final class Departure extends MoveTask {
     /** Returns the producers of the open transactions, or empty if only an earlier leader knew one of their ids. */
     private Optional<List<Writer>> writers() {
         List<Writer> writers = new ArrayList<>();
-        for (long producerId : host.replica().copies().ownTransactions(row())) {
+        for (long producerId : host.copies().ownTransactions(row())) {
             Optional<Writer> writer = host.writer(producerId);
             if (writer.isEmpty()) {
                 return Optional.empty();
@@ -224,7 +224,7 @@ final class Departure extends MoveTask {
     private void copy(Optional<Handover> handover) {
         int row = row();
         long logStart = row < 0 ? 0 : host.replica().logStartOffset(row);
-        CopyPosition position = host.replica().copies().position(row);
+        CopyPosition position = host.copies().position(row);
         if (position.logStartOffset() > Math.max(logStart, copiedEnd) || isOutrun()) {
             after(host.committed(), (ignored, nowMs) -> poll(nowMs));
             return;
@@ -317,7 +317,7 @@ final class Departure extends MoveTask {
             onProgress();
         }
         host.appendPending(nowMs);
-        CopyPosition own = host.replica().copies().position(row());
+        CopyPosition own = host.copies().position(row());
         if (suspended != null
                 && !isOutrun()
                 && own.endOffset() == copiedEnd

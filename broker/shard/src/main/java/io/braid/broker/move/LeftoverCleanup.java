@@ -59,8 +59,7 @@ final class LeftoverCleanup extends MoveTask {
         if (row >= 0
                 && homeStart
                         > Math.max(
-                                leftover.viewFrom(),
-                                host.replica().copies().position(row).logStartOffset())) {
+                                leftover.viewFrom(), host.copies().position(row).logStartOffset())) {
             after(host.markExpired(row, homeStart), (ignored, laterMs) -> deleteBelow(homeStart, laterMs));
         } else {
             deleteBelow(Math.max(leftover.viewFrom(), homeStart), nowMs);
@@ -70,12 +69,12 @@ final class LeftoverCleanup extends MoveTask {
     private void deleteBelow(long offset, long nowMs) {
         host.appendPending(nowMs);
         int row = row();
-        boolean unread = Math.max(offset, host.replica().copies().position(row).logStartOffset()) >= viewUntil;
+        boolean unread = Math.max(offset, host.copies().position(row).logStartOffset()) >= viewUntil;
         if (row >= 0 && !host.retire(row, unread ? Long.MAX_VALUE : offset, nowMs)) {
             backOff("the log accepts no entries", nowMs);
             return;
         }
-        CopyPosition left = host.replica().copies().position(row);
+        CopyPosition left = host.copies().position(row);
         CompletableFuture<Void> state = environment.carried().replace(key.topicId(), location(), new byte[0]);
         after(CompletableFuture.allOf(state, host.committed()), (ignored, laterMs) -> {
             if (left.logStartOffset() == left.endOffset()) {

@@ -1,6 +1,7 @@
 package io.braid.broker.move;
 
 import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
@@ -17,6 +18,8 @@ public interface MoveHost {
     int leaderEpoch();
 
     ShardReplica replica();
+
+    CopyStaging copies();
 
     ShardStore log();
 

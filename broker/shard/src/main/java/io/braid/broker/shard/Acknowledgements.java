@@ -95,10 +95,7 @@ final class Acknowledgements {
     void fail(Errors error) {
         List<AppendTask> all = List.copyOf(pending);
         pending.clear();
-        for (AppendTask task : all) {
-            task.appends().forEach(append -> replica.reject(append, error, null));
-            task.onDone().run();
-        }
+        all.forEach(task -> task.reject(replica, error, null));
         forCommit.fail(error);
         forDisk.fail(error);
     }

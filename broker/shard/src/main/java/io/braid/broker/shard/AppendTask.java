@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.PartitionAppend;
+import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  *     completes when the batches are appended, and flushed if the flush mode requires it
  * @param deadlineMs the {@link NodeRuntime#steadyMs} time at which the task fails with REQUEST_TIMED_OUT
  * @param writer the producer of the transactional batches, if there are any
+ * @param keyLookup present if the task is a single batch with acks=all and a condition on its key
  * @param onDone called once when every batch has a result, on the shard thread or the submitting thread
  */
 public record AppendTask(
@@ -22,13 +24,14 @@ public record AppendTask(
         boolean waitForCommit,
         long deadlineMs,
         Optional<TransactionalWriter> writer,
+        Optional<KeyedAppend.Lookup> keyLookup,
         Runnable onDone) {
     /** An {@code onDone} that only responds to a client, so that any event loop may run it in place of the shard thread. */
     public interface Response extends Runnable {}
 
-    /** Creates a task without transactional batches. */
+    /** Creates a task without transactional batches or a condition on a key. */
     public AppendTask(List<PartitionAppend> appends, boolean waitForCommit, long deadlineMs, Runnable onDone) {
-        this(appends, waitForCommit, deadlineMs, Optional.empty(), onDone);
+        this(appends, waitForCommit, deadlineMs, Optional.empty(), Optional.empty(), onDone);
     }
 
     /** Creates a task without a deadline. */
@@ -47,6 +50,12 @@ public record AppendTask(
     /** Fails each batch that has not failed already. */
     void fail(Errors error, String message) {
         appends.forEach(append -> append.fail(error, message));
+    }
+
+    /** Completes the task with a retriable error; see {@link ShardReplica#reject}. */
+    void reject(ShardReplica replica, Errors error, String message) {
+        appends.forEach(append -> replica.reject(append, error, message));
+        onDone.run();
     }
 
     /** Returns the LSN below which entries must be committed to complete this task, or -1 if none were appended. */

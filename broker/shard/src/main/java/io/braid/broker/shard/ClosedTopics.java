@@ -33,7 +33,7 @@ final class ClosedTopics {
     /** An upper bound on how long a request can arrive after one that was sent later. */
     private static final long MAX_DELAY_MS = 300_000;
 
-    private final TransactionParticipant.Host host;
+    private final ShardHost host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final Map<Uuid, Closed> closed = new HashMap<>();
@@ -43,7 +43,7 @@ final class ClosedTopics {
     /** The topics of {@link ConditionalDeletions}. Any thread may remove one. */
     private Set<Uuid> fenced = ConcurrentHashMap.newKeySet();
 
-    ClosedTopics(TransactionParticipant.Host host, ShardStore log, ShardReplica replica) {
+    ClosedTopics(ShardHost host, ShardStore log, ShardReplica replica) {
         this.host = host;
         this.log = log;
         this.replica = replica;

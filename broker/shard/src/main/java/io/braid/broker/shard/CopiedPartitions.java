@@ -1,39 +1,60 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.replica.AppendRule;
 import io.braid.broker.shard.replica.CopyPosition;
+import io.braid.broker.shard.replica.CopyStaging;
+import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
-import io.braid.log.disk.LogFullException;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A shard leader's responses to the queries of {@link MirrorShardAccess}. Each response waits until the log that it describes
- * is committed. A pure core, owned by the shard thread.
+ * The partitions that links, moves and restores copy into a shard, and the leader's responses to the queries of
+ * {@link MirrorShardAccess}. Each response waits until the log that it describes is committed. Owned by the shard thread.
  */
-public final class CopiedPartitions {
-    private final TransactionParticipant.Host host;
+final class CopiedPartitions implements AppendRule {
+    private final ShardHost host;
     private final ShardStore log;
     private final ShardReplica replica;
 
-    public CopiedPartitions(TransactionParticipant.Host host, ShardStore log, ShardReplica replica) {
+    /** Null until the first copy. */
+    private CopyStaging staging;
+
+    CopiedPartitions(ShardHost host, ShardStore log, ShardReplica replica) {
         this.host = host;
         this.log = log;
         this.replica = replica;
     }
 
+    CopyStaging staging() {
+        if (staging == null) {
+            staging = new CopyStaging(log, replica);
+        }
+        return staging;
+    }
+
+    /** A promotion aborts the copied transactions, but an unclean election can lose those markers. */
+    @Override
+    public void beforeBatch(PartitionAppend append, int row, long nowMs) throws IOException {
+        if (CopyStaging.hasOpenTransactions(log, row)) {
+            staging().abortTransactions(row, nowMs);
+        }
+    }
+
     CopyPosition position(int row) {
-        return replica.copies().position(row);
+        return staging().position(row);
     }
 
     /** Implements {@link MirrorShardAccess#openTransactions}. */
-    public void openTransactions(
+    void openTransactions(
             int leaderEpoch,
             Predicate<Uuid> topics,
             long nowMs,
@@ -44,7 +65,7 @@ public final class CopiedPartitions {
     }
 
     /** Implements {@link MirrorShardAccess#abortTransactions}. */
-    public void abortTransactions(
+    void abortTransactions(
             int leaderEpoch,
             Predicate<Uuid> topics,
             long nowMs,
@@ -53,22 +74,16 @@ public final class CopiedPartitions {
             return;
         }
         List<MirrorShardAccess.Transaction> open = open(topics);
-        try {
+        Optional<Exception> failure = host.appendControl(() -> {
             for (MirrorShardAccess.Transaction one : open) {
-                replica.copies().abortTransactions(replica.find(one.topicId(), one.partition()), nowMs);
+                staging().abortTransactions(replica.find(one.topicId(), one.partition()), nowMs);
             }
-        } catch (IOException | RuntimeException e) {
-            if (!(e instanceof LogFullException)) {
-                host.goOffline(e);
-            }
+        });
+        if (failure.isPresent()) {
             response.accept(MirrorShardAccess.Result.failed(Errors.KAFKA_STORAGE_ERROR));
-            return;
-        } finally {
-            if (!open.isEmpty() && !host.offline()) {
-                host.onControlEntry();
-            }
+        } else {
+            respond(open, response);
         }
-        respond(open, response);
     }
 
     private List<MirrorShardAccess.Transaction> open(Predicate<Uuid> topics) {

@@ -32,7 +32,7 @@ final class DeletedTopicSweep {
     /** The next slice of the sweep that started with a leader epoch, and the metadata version of that election. */
     private record Slice(int leaderEpoch, long minVersion, Uuid from, long dueMs) {}
 
-    private final TransactionParticipant.Host host;
+    private final ShardHost host;
     private final ShardStore log;
     private final Supplier<ClusterImage> newest;
     private final Executor background;
@@ -46,7 +46,7 @@ final class DeletedTopicSweep {
 
     /** @param newest supplies this broker's latest image, which is as new as any image that has validated an append */
     DeletedTopicSweep(
-            TransactionParticipant.Host host,
+            ShardHost host,
             ShardStore log,
             Supplier<ClusterImage> newest,
             Executor background,

@@ -3,7 +3,6 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
-import io.braid.log.disk.LogFullException;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.retention.PartitionRetention;
@@ -11,6 +10,7 @@ import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -129,17 +129,11 @@ final class FollowedDeletions {
         if (!prepare(request, nowMs)) {
             return;
         }
-        try {
+        Optional<Exception> failure = host.appendControl(() -> {
             rows.install();
             replica.appendLogStarts(marks, false, nowMs);
-            host.onControlEntry();
-            request.done.complete(null);
-        } catch (IOException | RuntimeException e) {
-            if (!(e instanceof LogFullException)) {
-                host.goOffline(e);
-            }
-            request.done.completeExceptionally(e);
-        }
+        });
+        failure.ifPresentOrElse(request.done::completeExceptionally, () -> request.done.complete(null));
     }
 
     /** Appends the waiting batches. Fails the request and returns false if its leader epoch has ended. */

@@ -4,7 +4,6 @@ import io.braid.broker.shard.replica.ShardReplica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -21,19 +20,21 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread.
  */
-final class HeldAppends {
+final class HeldAppends implements AppendStage {
     /** Matches the retry backoff of the Java client. */
     static final long MAX_WAIT_MS = 100;
 
     private record Held(AppendTask task, long untilMs) {}
 
+    private final ShardHost host;
     private final ShardReplica replica;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private int followedEpoch = -1;
     private long quietUntilMs;
 
-    HeldAppends(ShardReplica replica) {
-        this.replica = replica;
+    HeldAppends(ShardHost host) {
+        this.host = host;
+        this.replica = host.replica();
     }
 
     /** Records that this broker led the previous epoch, so appends now come from stale clients and are not held. */
@@ -46,8 +47,8 @@ final class HeldAppends {
         quietUntilMs = untilMs;
     }
 
-    /** Holds the task if it must wait. Returns false if the caller must process it now. */
-    boolean keep(AppendTask task, long nowMs) {
+    @Override
+    public boolean holds(AppendTask task, long nowMs) {
         if (replica.leads() ? isQuiet(nowMs) : isEarly()) {
             held.add(new Held(task, Math.min(task.deadlineMs(), nowMs + MAX_WAIT_MS)));
             return true;
@@ -65,33 +66,33 @@ final class HeldAppends {
     }
 
     /** Releases the held appends in arrival order, once this broker leads and accepts appends. */
-    void release(Consumer<AppendTask> stage) {
+    void release(long nowMs) {
         quietUntilMs = 0;
         List<Held> all = new ArrayList<>(held);
         held.clear();
-        all.forEach(one -> stage.accept(one.task()));
+        all.forEach(one -> host.appends().resumeAt(this, one.task(), nowMs));
     }
 
-    /** Rejects all held appends. */
-    void rejectAll() {
+    /** Always reports NOT_LEADER_OR_FOLLOWER, because these appends wait for a leader and not for the log. */
+    @Override
+    public void rejectAll(Errors error) {
         quietUntilMs = 0;
         rejectUntil(Long.MAX_VALUE);
     }
 
     /** Releases or rejects the appends that have waited long enough. */
-    void tick(long nowMs, Consumer<AppendTask> stage) {
+    @Override
+    public void tick(long nowMs) {
         if (!replica.leads()) {
             rejectUntil(nowMs);
         } else if (nowMs >= quietUntilMs && !held.isEmpty()) {
-            release(stage);
+            release(nowMs);
         }
     }
 
     private void rejectUntil(long nowMs) {
         while (!held.isEmpty() && held.peek().untilMs() <= nowMs) {
-            AppendTask task = held.remove().task();
-            task.appends().forEach(append -> replica.reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null));
-            task.onDone().run();
+            held.remove().task().reject(replica, Errors.NOT_LEADER_OR_FOLLOWER, null);
         }
     }
 }

@@ -26,7 +26,7 @@ public final class KeyedAppend implements AppendTask.Response {
     private final PartitionAppend append;
     private final Lookup lookup;
 
-    KeyedAppend(ShardHost host, AppendTask task, Lookup lookup) {
+    private KeyedAppend(ShardHost host, AppendTask task, Lookup lookup) {
         this.host = host;
         this.replica = host.replica();
         this.task = task;
@@ -34,7 +34,17 @@ public final class KeyedAppend implements AppendTask.Response {
         this.lookup = lookup;
     }
 
-    void start() {
+    /** Returns the stage of these appends. It has no queue, because each append waits for a commit or for its lookup. */
+    static AppendStage stage(ShardHost host) {
+        return (task, nowMs) -> {
+            if (task.keyLookup().isPresent()) {
+                new KeyedAppend(host, task, task.keyLookup().get()).start();
+            }
+            return task.keyLookup().isPresent();
+        };
+    }
+
+    private void start() {
         if (host.leaderEpoch() < 0) {
             reject(Errors.NOT_LEADER_OR_FOLLOWER, null);
             return;

@@ -1,10 +1,8 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.retention.LogStartAdvance;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,44 +11,44 @@ import org.slf4j.LoggerFactory;
  * Holds a mirror link's append that deletes records until {@link FollowedDeletions} has marked them. Later appends of
  * links keep their order. Owned by the shard thread.
  */
-final class LinkAppends {
+final class LinkAppends implements AppendStage {
     private static final Logger LOG = LoggerFactory.getLogger(LinkAppends.class);
 
     /** Copying continues without marks while a lookup takes longer, as when the object store hangs. */
     static final long MAX_WAIT_MS = 5_000;
 
     private final ShardHost host;
-    private final ShardReplica replica;
     private final FollowedDeletions deletions;
-    private final ObjLongConsumer<AppendTask> release;
     private final ArrayDeque<AppendTask> waiting = new ArrayDeque<>(0);
     private boolean marking;
     private long deadlineMs;
 
-    LinkAppends(
-            ShardHost host, ShardReplica replica, FollowedDeletions deletions, ObjLongConsumer<AppendTask> release) {
+    LinkAppends(ShardHost host, FollowedDeletions deletions) {
         this.host = host;
-        this.replica = replica;
         this.deletions = deletions;
-        this.release = release;
     }
 
-    /** Releases an append now or later. */
-    void add(AppendTask task, long nowMs) {
+    @Override
+    public boolean holds(AppendTask task, long nowMs) {
+        if (host.offline() || task.appends().isEmpty() || !task.appends().get(0).isFromLink()) {
+            return false;
+        }
         waiting.add(task);
-        poll(nowMs);
+        tick(nowMs);
+        return true;
     }
 
-    void poll(long nowMs) {
+    @Override
+    public void tick(long nowMs) {
         while (!waiting.isEmpty() && (!marking || nowMs >= deadlineMs)) {
             AppendTask task = waiting.element();
             List<LogStartAdvance> starts =
-                    host.leaderEpoch() < 0 ? List.of() : replica.copies().deletionsOf(task.appends());
+                    host.leaderEpoch() < 0 ? List.of() : host.copies().staging().deletionsOf(task.appends());
             if (starts.isEmpty()) {
-                release.accept(waiting.remove(), nowMs);
+                host.appends().resumeAfter(this, waiting.remove(), nowMs);
             } else if (marking) {
                 LOG.warn("event=expiry_mark_skipped shard={} reason=\"the lookup timed out\"", host.shardId());
-                release.accept(waiting.remove(), nowMs);
+                host.appends().resumeAfter(this, waiting.remove(), nowMs);
             } else {
                 marking = true;
                 deadlineMs = nowMs + MAX_WAIT_MS;
@@ -67,16 +65,16 @@ final class LinkAppends {
         marking = false;
         if (waiting.peek() == task) {
             if (marked) {
-                release.accept(waiting.remove(), nowMs);
+                host.appends().resumeAfter(this, waiting.remove(), nowMs);
             } else {
                 rejectAll(Errors.KAFKA_STORAGE_ERROR);
             }
         }
-        poll(nowMs);
+        tick(nowMs);
     }
 
-    /** Rejects all waiting appends with a retriable error. */
-    void rejectAll(Errors error) {
+    @Override
+    public void rejectAll(Errors error) {
         while (!waiting.isEmpty()) {
             AppendTask task = waiting.remove();
             task.fail(error, null);

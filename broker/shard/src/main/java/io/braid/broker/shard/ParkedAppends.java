@@ -5,8 +5,6 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
 import io.braid.log.table.RowPrefetch;
 import java.util.ArrayDeque;
-import java.util.function.BiConsumer;
-import java.util.function.ObjLongConsumer;
 import org.agrona.collections.Int2IntCounterMap;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -15,10 +13,9 @@ import org.apache.kafka.common.protocol.Errors;
  * first waits while the shard's flushes are behind, and then while a reader thread loads its partitions and producers.
  * An append whose rows are cached overtakes those that are loading, unless they share a partition.
  *
- * <p>Parking precedes every other decision on the shard thread. To leader changes, transactions and deletions, a parked
- * append therefore looks like a request that the network delayed. Owned by the shard thread.
+ * <p>Owned by the shard thread.
  */
-final class ParkedAppends {
+final class ParkedAppends implements AppendStage {
     /** The maximum wait for a flush. Clients wait 30 s for a response by default. */
     static final long MAX_FLUSH_WAIT_MS = 10_000;
 
@@ -30,45 +27,43 @@ final class ParkedAppends {
 
     private record Throttled(AppendTask task, long untilMs) {}
 
+    private final ShardHost host;
     private final SharedLog log;
     private final ShardReplica replica;
     private final StateCounters counters;
-    private final ObjLongConsumer<AppendTask> release;
     private final ArrayDeque<Throttled> throttled = new ArrayDeque<>();
     private final LoadQueue<AppendTask> loading;
 
     /** The number of batches in {@link #loading}, by the hash of their partition. */
     private Int2IntCounterMap loadingPartitions = new Int2IntCounterMap(0);
 
-    /** @param release receives each append that may proceed, and the time in milliseconds */
-    ParkedAppends(
-            SharedLog log,
-            ShardReplica replica,
-            BiConsumer<RowPrefetch, ShardMessage> reads,
-            StateCounters counters,
-            ObjLongConsumer<AppendTask> release) {
-        this.log = log;
-        this.replica = replica;
+    ParkedAppends(ShardHost host, StateCounters counters) {
+        this.host = host;
+        this.log = host.log();
+        this.replica = host.replica();
         this.counters = counters;
-        this.release = release;
-        this.loading = new LoadQueue<>(reads, this::onLoaded);
+        this.loading = new LoadQueue<>(host::readRows, this::onLoaded);
     }
 
-    /** Releases an append now or later, or rejects it. */
-    void add(AppendTask task, long nowMs) {
-        if (!throttled.isEmpty() || mustWaitForFlush()) {
-            throttled.add(new Throttled(task, Math.min(task.deadlineMs(), nowMs + MAX_FLUSH_WAIT_MS)));
-            counters.parkedForFlush().add(task.appends().size());
-        } else {
-            load(task, nowMs);
+    @Override
+    public boolean holds(AppendTask task, long nowMs) {
+        if (host.offline()) {
+            return false;
         }
+        if (throttled.isEmpty() && !mustWaitForFlush()) {
+            return awaitRows(task, nowMs);
+        }
+        throttled.add(new Throttled(task, Math.min(task.deadlineMs(), nowMs + MAX_FLUSH_WAIT_MS)));
+        counters.parkedForFlush().add(task.appends().size());
+        return true;
     }
 
     private boolean mustWaitForFlush() {
         return replica.leads() && log.isFlushBehind();
     }
 
-    private void load(AppendTask task, long nowMs) {
+    /** Returns false if the task may proceed now. */
+    private boolean awaitRows(AppendTask task, long nowMs) {
         RowPrefetch rows = log.prefetch();
         if (replica.leads() || replica.electable()) {
             for (PartitionAppend append : task.appends()) {
@@ -81,14 +76,14 @@ final class ParkedAppends {
         }
         rows.tryLoad();
         if (rows.isEmpty() && (loading.isEmpty() || !sharesPartition(task))) {
-            release.accept(task, nowMs);
-            return;
+            return false;
         }
         for (PartitionAppend append : task.appends()) {
             loadingPartitions.incrementAndGet(hash(append));
         }
         counters.parkedForLoad().add(task.appends().size());
         loading.add(task, rows, nowMs);
+        return true;
     }
 
     private boolean sharesPartition(AppendTask task) {
@@ -102,7 +97,7 @@ final class ParkedAppends {
 
     private void onLoaded(AppendTask task, long nowMs) {
         forget(task);
-        release.accept(task, nowMs);
+        host.appends().resumeAfter(this, task, nowMs);
     }
 
     private void forget(AppendTask task) {
@@ -118,37 +113,36 @@ final class ParkedAppends {
     void resume(long nowMs) {
         if (!throttled.isEmpty() && !mustWaitForFlush()) {
             while (!throttled.isEmpty()) {
-                load(throttled.remove().task(), nowMs);
+                AppendTask task = throttled.remove().task();
+                if (!awaitRows(task, nowMs)) {
+                    host.appends().resumeAfter(this, task, nowMs);
+                }
             }
         }
     }
 
     /** Rejects the appends that have waited too long for a flush. */
-    void tick(long nowMs) {
+    @Override
+    public void tick(long nowMs) {
         for (int left = throttled.size(); left > 0; left--) {
             Throttled next = throttled.remove();
             if (next.untilMs() > nowMs) {
                 throttled.add(next);
             } else {
                 counters.rejectedForFlush().add(next.task().appends().size());
-                reject(next.task(), Errors.REQUEST_TIMED_OUT, FLUSH_BEHIND);
+                next.task().reject(replica, Errors.REQUEST_TIMED_OUT, FLUSH_BEHIND);
             }
         }
     }
 
-    /** Rejects all parked appends with a retriable error. */
-    void rejectAll(Errors error) {
+    @Override
+    public void rejectAll(Errors error) {
         loading.cancel(task -> {
             forget(task);
-            reject(task, error, null);
+            task.reject(replica, error, null);
         });
         while (!throttled.isEmpty()) {
-            reject(throttled.remove().task(), error, null);
+            throttled.remove().task().reject(replica, error, null);
         }
-    }
-
-    private void reject(AppendTask task, Errors error, String message) {
-        task.appends().forEach(append -> replica.reject(append, error, message));
-        task.onDone().run();
     }
 }

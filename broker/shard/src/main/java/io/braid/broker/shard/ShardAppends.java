@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.SharedLog;
@@ -12,11 +13,9 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The path of a shard's appends, from admission to response. An append may wait for its key ({@link KeyedAppend}), then for its rows or a flush
- * ({@link ParkedAppends}), then for expiry marks ({@link LinkAppends}), then for a handover ({@link ShardMoves}), then for a leader
- * change ({@link HeldAppends}), and then for its transaction
- * ({@link TransactionParticipant}). At the end of the poll it is appended, unless its topic is closed
- * ({@link ClosedTopics}), and waits for its commit ({@link Acknowledgements}).
+ * The path of a shard's appends, from admission to response. An append first passes each {@link AppendStage}. At the end
+ * of the poll it is written, unless its topic is closed ({@link ClosedTopics}), and then waits for its commit
+ * ({@link Acknowledgements}).
  *
  * <p>Owned by the shard thread.
  */
@@ -24,11 +23,10 @@ final class ShardAppends {
     private final ShardHost host;
     private final SharedLog log;
     private final ShardReplica replica;
-    private final TransactionParticipant transactions;
     private final ClosedTopics closed;
     private final ParkedAppends parked;
-    private final LinkAppends links;
     private final HeldAppends held;
+    private final List<AppendStage> stages;
     private final Acknowledgements acks;
     private final LeaderIsolation isolation;
     private final WriteSampler writes = new WriteSampler();
@@ -38,32 +36,27 @@ final class ShardAppends {
 
     private volatile boolean appendDropped;
 
-    ShardAppends(
-            ShardHost host,
-            ShardReplica replica,
-            TransactionParticipant transactions,
-            ClosedTopics closed,
-            FollowedDeletions followed,
-            StateCounters counters) {
+    ShardAppends(ShardHost host, FollowedDeletions followed, StateCounters counters) {
         this.host = host;
         this.log = host.log();
-        this.replica = replica;
-        this.transactions = transactions;
-        this.closed = closed;
-        this.parked = new ParkedAppends(log, replica, host::readRows, counters, this::proceed);
-        this.links = new LinkAppends(host, replica, followed, this::awaitHandover);
-        this.held = new HeldAppends(replica);
+        this.replica = host.replica();
+        this.closed = host.closed();
+        this.parked = new ParkedAppends(host, counters);
+        this.held = new HeldAppends(host);
+        this.stages = List.of(
+                KeyedAppend.stage(host),
+                parked,
+                new LinkAppends(host, followed),
+                host.moves(),
+                held,
+                host.transactions());
         this.acks = new Acknowledgements(replica);
         this.isolation = new LeaderIsolation(replica);
     }
 
-    /** Queues a client's batches, which may first have to wait for their rows or for a flush. */
+    /** Queues a client's batches. Unless a stage holds them, they are appended at the end of this poll. */
     void add(AppendTask task, long nowMs) {
-        if (host.offline()) {
-            take(task);
-        } else {
-            parked.add(task, nowMs);
-        }
+        pass(0, task, nowMs);
     }
 
     /**
@@ -81,39 +74,29 @@ final class ShardAppends {
                 internalRows.add(row);
             }
         }
-        proceed(task, nowMs);
+        resumeAfter(parked, task, nowMs);
     }
 
-    /** Queues batches, which are appended at the end of this poll with all others for this shard. */
-    void proceed(AppendTask task, long nowMs) {
-        if (!host.offline()
-                && !task.appends().isEmpty()
-                && task.appends().get(0).isFromLink()) {
-            links.add(task, nowMs);
-        } else {
-            awaitHandover(task, nowMs);
-        }
+    /** Passes a task that a stage has held to the next stage. */
+    void resumeAfter(AppendStage stage, AppendTask task, long nowMs) {
+        pass(stages.indexOf(stage) + 1, task, nowMs);
     }
 
-    void awaitHandover(AppendTask task, long nowMs) {
-        if (host.offline() || !host.moves().holds(task, nowMs)) {
-            awaitLeader(task, nowMs);
-        }
+    /** Passes a task that a stage has held to that stage again. */
+    void resumeAt(AppendStage stage, AppendTask task, long nowMs) {
+        pass(stages.indexOf(stage), task, nowMs);
     }
 
-    private void awaitLeader(AppendTask task, long nowMs) {
-        if (host.offline()) {
-            take(task);
-        } else if (!held.keep(task, nowMs)) {
-            if (host.leaderEpoch() >= 0 && task.writer().isPresent()) {
-                transactions.add(task);
-            } else {
-                take(task);
+    private void pass(int firstStage, AppendTask task, long nowMs) {
+        for (int i = firstStage; i < stages.size(); i++) {
+            if (stages.get(i).holds(task, nowMs)) {
+                return;
             }
         }
+        take(task);
     }
 
-    /** Accepts batches that have passed every wait. */
+    /** Accepts batches that have passed every stage. */
     void take(AppendTask task) {
         acks.add(task);
         host.markDirty();
@@ -161,7 +144,11 @@ final class ShardAppends {
         long lsnBefore = replica.nextLsn();
         Exception failure = null;
         try {
-            replica.append(batches, nowMs);
+            if (CopyStaging.hasCopies(batches)) {
+                host.copies().staging().append(batches, nowMs);
+            } else {
+                replica.append(batches, nowMs);
+            }
         } catch (IOException | RuntimeException e) {
             failure = e;
         }
@@ -179,11 +166,7 @@ final class ShardAppends {
         }
     }
 
-    /** See {@link TransactionParticipant.Host#whenCommitted}. */
-    void whenCommitted(long lsn, Consumer<Errors> response) {
-        whenCommitted(lsn, Long.MAX_VALUE, response);
-    }
-
+    /** Like {@link ShardHost#whenCommitted} with a deadline. */
     void whenCommitted(long lsn, long deadlineMs, Consumer<Errors> response) {
         acks.whenCommitted(lsn, deadlineMs, new WaitingAcks.Ack() {
             @Override
@@ -210,7 +193,7 @@ final class ShardAppends {
             return;
         }
         held.quiet(nowMs + maxMs);
-        whenCommitted(replica.nextLsn(), error -> committed.accept(error == Errors.NONE));
+        whenCommitted(replica.nextLsn(), Long.MAX_VALUE, error -> committed.accept(error == Errors.NONE));
     }
 
     /**
@@ -254,9 +237,9 @@ final class ShardAppends {
     /** Releases the held appends if this broker leads, and otherwise rejects them. */
     void settleHeld(long nowMs) {
         if (replica.leads()) {
-            held.release(task -> awaitLeader(task, nowMs));
+            held.release(nowMs);
         } else {
-            held.rejectAll();
+            held.rejectAll(Errors.NOT_LEADER_OR_FOLLOWER);
         }
     }
 
@@ -297,30 +280,23 @@ final class ShardAppends {
     /** Ends the waits that have timed out. */
     void tick(long nowMs) {
         acks.expire(nowMs);
-        transactions.tick(nowMs);
-        parked.tick(nowMs);
-        links.poll(nowMs);
-        held.tick(nowMs, task -> awaitLeader(task, nowMs));
+        for (int i = stages.size() - 1; i >= 0; i--) {
+            stages.get(i).tick(nowMs);
+        }
     }
 
-    /** Fails the waiting appends after another broker was elected. Call {@link #settleHeld} for the held ones. */
+    /** Fails the waiting appends after another broker was elected. */
     void onLeadLost() {
-        acks.fail(Errors.NOT_LEADER_OR_FOLLOWER);
-        links.rejectAll(Errors.NOT_LEADER_OR_FOLLOWER);
-        parked.rejectAll(Errors.NOT_LEADER_OR_FOLLOWER);
         internalRows.clear();
         held.onLeadLost();
-        transactions.onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
-        host.moves().onLeadLost(Errors.NOT_LEADER_OR_FOLLOWER);
+        failAll(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
-    /** Fails every append that waits for anything. */
+    /** Fails every append that waits for anything, starting with those that have come furthest. */
     void failAll(Errors error) {
         acks.fail(error);
-        held.rejectAll();
-        transactions.onLeadLost(error);
-        host.moves().onLeadLost(error);
-        links.rejectAll(error);
-        parked.rejectAll(error);
+        for (int i = stages.size() - 1; i >= 0; i--) {
+            stages.get(i).rejectAll(error);
+        }
     }
 }

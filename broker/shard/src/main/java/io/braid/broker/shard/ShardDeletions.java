@@ -6,8 +6,8 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionPolicy;
-import java.io.IOException;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,7 +26,7 @@ final class ShardDeletions {
     /** The number of topics to delete before other work may run. */
     private static final int TOPICS_PER_SLICE = 256;
 
-    private final TransactionParticipant.Host host;
+    private final ShardHost host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final FollowedDeletions marks;
@@ -36,7 +36,7 @@ final class ShardDeletions {
     private boolean deferred;
 
     ShardDeletions(
-            TransactionParticipant.Host host,
+            ShardHost host,
             ShardStore log,
             ShardReplica replica,
             FollowedDeletions marks,
@@ -93,19 +93,12 @@ final class ShardDeletions {
                             -1);
                 }
             });
+        } else if (host.appendControl(() -> replica.appendLogStart(topicId, partition, target, nowMs))
+                .isPresent()) {
+            response.onComplete(Errors.KAFKA_STORAGE_ERROR, -1);
         } else {
-            try {
-                replica.appendLogStart(topicId, partition, target, nowMs);
-                checks.revisit(topicId, partition);
-                host.whenCommitted(
-                        log.nextLsn(), error -> response.onComplete(error, error == Errors.NONE ? target : -1));
-                host.onControlEntry();
-            } catch (LogFullException e) {
-                response.onComplete(Errors.KAFKA_STORAGE_ERROR, -1);
-            } catch (IOException | RuntimeException e) {
-                host.goOffline(e);
-                response.onComplete(Errors.KAFKA_STORAGE_ERROR, -1);
-            }
+            checks.revisit(topicId, partition);
+            host.whenCommitted(log.nextLsn(), error -> response.onComplete(error, error == Errors.NONE ? target : -1));
         }
     }
 
@@ -125,20 +118,14 @@ final class ShardDeletions {
         if (host.leaderEpoch() < 0 || replica.isDying(topicId) || !hasData(topicId)) {
             return;
         }
-        try {
-            replica.appendTopicDeleted(topicId, nowMs);
-            host.onControlEntry();
-        } catch (LogFullException e) {
-            if (!deferred) {
-                LOG.warn(
-                        "event=topic_deletion_deferred shard={} topic={} reason=\"{}\"",
-                        host.shardId(),
-                        topicId,
-                        e.getMessage());
-            }
+        Optional<Exception> failure = host.appendControl(() -> replica.appendTopicDeleted(topicId, nowMs));
+        if (!deferred && failure.orElse(null) instanceof LogFullException full) {
+            LOG.warn(
+                    "event=topic_deletion_deferred shard={} topic={} reason=\"{}\"",
+                    host.shardId(),
+                    topicId,
+                    full.getMessage());
             deferred = true;
-        } catch (IOException | RuntimeException e) {
-            host.goOffline(e);
         }
     }
 

@@ -46,7 +46,7 @@ import org.slf4j.event.Level;
  * {@link ShardReplication}. A log failure takes only this shard offline. So does an unexpected exception, after which
  * {@link ShardRebuilds} recovers the shard from its files.
  */
-final class ShardHost implements TransactionParticipant.Host {
+final class ShardHost {
     private static final Logger LOG = LoggerFactory.getLogger(ShardHost.class);
 
     /** The number of uncommitted LSNs up to which an event loop may commit them. */
@@ -117,7 +117,6 @@ final class ShardHost implements TransactionParticipant.Host {
         this.following = new ReplicaFollowing(this, log, replica, notifier, context.counters());
         this.openTransactions = context.transactionLimit().open();
         replica.limitTransactions(openTransactions);
-        replica.useErasedEnds(row -> context.erasures().endOffset(log.partitions(), row));
         this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
         FollowedDeletions followed = new FollowedDeletions(this, replica, context);
         this.deletions =
@@ -126,23 +125,10 @@ final class ShardHost implements TransactionParticipant.Host {
                 this, store, () -> context.moves().get().image(), context.background(), deletions);
         this.closed = new ClosedTopics(this, store, replica);
         this.copies = new CopiedPartitions(this, store, replica);
-        this.appends = new ShardAppends(this, replica, transactions, closed, followed, context.counters());
         this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
-        ShardMoves.Reader reader =
-                (row, from, end, maxBytes) -> MovedBatches.read(log, row, from, end, maxBytes, context);
-        this.moves = new ShardMoves(
-                this,
-                store,
-                replica,
-                transactions,
-                new ShardMoves.Paths(
-                        reader,
-                        context.moveReaders(),
-                        appends::add,
-                        appends::awaitHandover,
-                        flush::flushed,
-                        followed::mark),
-                context.moves().get());
+        this.moves = new ShardMoves(this, store, followed, flush, context);
+        replica.useRules(moves, copies, new ErasedOffsets(context.erasures(), log, replica));
+        this.appends = new ShardAppends(this, followed, context.counters());
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
                 context.config().brokerId(), log.lostEntries().isPresent());
@@ -154,8 +140,7 @@ final class ShardHost implements TransactionParticipant.Host {
         log.rowUsers(row -> !replica.holds(row) && !appends.pins(row));
     }
 
-    @Override
-    public int shardId() {
+    int shardId() {
         return shardId;
     }
 
@@ -163,8 +148,8 @@ final class ShardHost implements TransactionParticipant.Host {
         return thread;
     }
 
-    @Override
-    public void submit(LongConsumer step) {
+    /** Runs a step on the shard thread, passing the time in milliseconds; see {@link ShardThread#submitBlocking}. */
+    void submit(LongConsumer step) {
         thread.submitBlocking(nowMs -> run((host, atMs) -> step.accept(atMs), nowMs));
     }
 
@@ -279,8 +264,7 @@ final class ShardHost implements TransactionParticipant.Host {
     }
 
     /** Returns whether the log has failed or is about to be replaced, and so allows no more reads or appends. */
-    @Override
-    public boolean offline() {
+    boolean offline() {
         return offline;
     }
 
@@ -381,8 +365,8 @@ final class ShardHost implements TransactionParticipant.Host {
         followers.serveWaiting();
     }
 
-    @Override
-    public int leaderEpoch() {
+    /** Returns the leader epoch, or -1 if this broker does not lead the shard or its log is offline. */
+    int leaderEpoch() {
         return !offline && replica.leads() ? replica.leaderEpoch() : -1;
     }
 
@@ -540,19 +524,14 @@ final class ShardHost implements TransactionParticipant.Host {
         }
     }
 
-    @Override
-    public void take(AppendTask task) {
-        appends.take(task);
-    }
-
-    @Override
-    public void appendPending(long nowMs) {
+    /** Appends the accepted batches that are not in the log yet. */
+    void appendPending(long nowMs) {
         appends.appendPending(nowMs);
     }
 
-    @Override
-    public void whenCommitted(long lsn, Consumer<Errors> response) {
-        appends.whenCommitted(lsn, response);
+    /** Reports NONE once the entries below the LSN are committed, or an error if the outcome is unknown. */
+    void whenCommitted(long lsn, Consumer<Errors> response) {
+        appends.whenCommitted(lsn, Long.MAX_VALUE, response);
     }
 
     void onBatchesAppended(int batches, long records, long bytes) {
@@ -571,9 +550,32 @@ final class ShardHost implements TransactionParticipant.Host {
         }
     }
 
+    /** Appends entries other than clients' batches. */
+    @FunctionalInterface
+    interface ControlAppend {
+        void run() throws IOException;
+    }
+
+    /** Runs an append and returns its failure, if any. A failure other than a full disk takes the shard offline. */
+    Optional<Exception> appendControl(ControlAppend append) {
+        long lsnBefore = replica.nextLsn();
+        try {
+            append.run();
+            return Optional.empty();
+        } catch (LogFullException e) {
+            return Optional.of(e);
+        } catch (IOException | RuntimeException e) {
+            goOffline(e);
+            return Optional.of(e);
+        } finally {
+            if (!offline && replica.nextLsn() > lsnBefore) {
+                onControlEntry();
+            }
+        }
+    }
+
     /** Called after an entry other than a client's batch was appended. */
-    @Override
-    public void onControlEntry() {
+    void onControlEntry() {
         flush.request();
         markDirty();
     }
@@ -721,8 +723,7 @@ final class ShardHost implements TransactionParticipant.Host {
     }
 
     /** Takes the shard offline. Its log can no longer be trusted, and will only be closed. */
-    @Override
-    public void goOffline(Exception e) {
+    void goOffline(Exception e) {
         if (offline) {
             return;
         }

@@ -1,16 +1,15 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.move.MoveEnvironment;
 import io.braid.broker.move.MoveHost;
 import io.braid.broker.move.Mover;
 import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
-import io.braid.broker.shard.replica.MovedPartitions;
+import io.braid.broker.shard.replica.AppendRule;
+import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.CopyKey;
-import io.braid.log.disk.LogFullException;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.PartitionTable;
@@ -25,10 +24,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -36,40 +33,19 @@ import org.apache.kafka.common.protocol.Errors;
  * Connects a shard to its {@link Mover}, and holds the appends and transaction markers that wait for a handover. An append
  * waits before it joins its transaction, so to everything else it looks like a delayed request. Owned by the shard thread.
  */
-public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
+public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
     private static final long MAX_END_WAIT_MS = 1_000;
     /** Exceeds the longest backoff between two attempts of a backup. */
     private static final long YIELD_MS = 5_000;
 
-    /** See {@link MoveHost#read}. */
-    @FunctionalInterface
-    public interface Reader {
-        CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes);
-    }
-
-    /**
-     * The shard's paths for reads and appends.
-     *
-     * @param append receives the copies of moves, like a client's appends
-     * @param proceed receives each held append again, and must pass it to {@link #holds} first
-     * @param flush see {@link MoveHost#flushed}
-     * @param mark see {@link MoveHost#markExpired}
-     */
-    public record Paths(
-            Reader reader,
-            Executor readers,
-            ObjLongConsumer<AppendTask> append,
-            ObjLongConsumer<AppendTask> proceed,
-            Supplier<CompletableFuture<Void>> flush,
-            Function<List<LogStartAdvance>, CompletableFuture<Void>> mark) {}
-
     private record WaitingEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long untilMs) {}
 
-    private final TransactionParticipant.Host host;
+    private final ShardHost host;
     private final ShardStore log;
-    private final ShardReplica replica;
     private final TransactionParticipant transactions;
-    private final Paths paths;
+    private final FollowedDeletions marks;
+    private final GroupFlush flush;
+    private final ShardHost.Context context;
     private final Mover mover;
 
     private final List<AppendTask> held = new ArrayList<>();
@@ -80,26 +56,18 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
     private boolean released;
     private long yieldUntilMs = Long.MIN_VALUE;
 
-    /** Creates the moves of a shard, and registers their restrictions with its replica and its transactions. */
-    public ShardMoves(
-            TransactionParticipant.Host host,
-            ShardStore log,
-            ShardReplica replica,
-            TransactionParticipant transactions,
-            Paths paths,
-            MoveEnvironment environment) {
+    ShardMoves(ShardHost host, ShardStore log, FollowedDeletions marks, GroupFlush flush, ShardHost.Context context) {
         this.host = host;
         this.log = log;
-        this.replica = replica;
-        this.transactions = transactions;
-        this.paths = paths;
-        this.mover = new Mover(this, environment);
-        replica.onMoves(this);
-        transactions.restrict(this);
+        this.transactions = host.transactions();
+        this.marks = marks;
+        this.flush = flush;
+        this.context = context;
+        this.mover = new Mover(this, context.moves().get());
     }
 
     /** See {@link Mover#inherit}. */
-    public void inherit(ShardMoves previous) {
+    void inherit(ShardMoves previous) {
         mover.inherit(previous.mover);
     }
 
@@ -109,7 +77,7 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         run(mover::poll, nowMs);
     }
 
-    /** Handles a request from the leader of another shard. It gets no response if this shard goes offline meanwhile. */
+    /** Handles a request from the leader of another shard. */
     public void handle(MoveRequest request, Consumer<MoveResponse> respond, long nowMs) {
         if (host.offline()) {
             respond.accept(new MoveResponse(Errors.KAFKA_STORAGE_ERROR));
@@ -143,9 +111,9 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         }
     }
 
-    /** Holds an append if it must wait for a handover. Returns false if the caller must process it now. */
+    @Override
     public boolean holds(AppendTask task, long nowMs) {
-        if (!mover.hasDepartures() && held.isEmpty()) {
+        if (host.offline() || (!mover.hasDepartures() && held.isEmpty())) {
             return false;
         }
         List<CopyKey> keys = task.appends().stream()
@@ -161,7 +129,7 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
 
     private void release(long nowMs) {
         heldPartitions.clear();
-        drain(held).forEach(task -> paths.proceed().accept(task, nowMs));
+        drain(held).forEach(task -> host.appends().resumeAt(this, task, nowMs));
         for (WaitingEnd end : drain(ends)) {
             if (!isUndecided(end.producerId())) {
                 end.retry().accept(nowMs);
@@ -173,8 +141,9 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         }
     }
 
-    /** Fails everything that waits, because this broker no longer leads. */
-    public void onLeadLost(Errors error) {
+    /** Also fails the transaction markers that wait. */
+    @Override
+    public void rejectAll(Errors error) {
         heldPartitions.clear();
         drain(held).forEach(task -> transactions.reject(task, error));
         drain(ends).forEach(end -> end.giveUp().accept(error));
@@ -186,27 +155,27 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         return all;
     }
 
-    @Override
-    public void deferEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long nowMs) {
+    /** Runs one of the callbacks once the producer is no longer {@link #isUndecided}, or after a timeout. */
+    void deferEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long nowMs) {
         ends.add(new WaitingEnd(producerId, retry, giveUp, nowMs + MAX_END_WAIT_MS));
     }
 
-    @Override
-    public boolean isUndecided(long producerId) {
+    /** Returns whether a producer's markers must wait for the outcome of a move. */
+    boolean isUndecided(long producerId) {
         boolean[] found = {false};
         log.transactions().forEachOf(producerId, row -> found[0] |= mayAffect(row) && mover.isUndecided(key(row)));
         return found[0];
     }
 
-    @Override
-    public int[] prepareMarkers(int[] rows, long nowMs) throws IOException {
+    /** Prepares partitions for a coordinator's markers, and returns the rows that receive one. */
+    int[] prepareMarkers(int[] rows, long nowMs) throws IOException {
         int[] marked = Arrays.stream(rows)
                 .filter(row -> !mayAffect(row) || !mover.isIncoming(key(row)))
                 .toArray();
         for (int row : marked) {
             if (mayAffect(row) && !mover.isWritable(key(row))) {
                 // At the partition's home, the marker's offset may belong to a record.
-                replica.copies().retire(row, 0, nowMs);
+                copies().retire(row, 0, nowMs);
             }
         }
         return marked;
@@ -217,8 +186,8 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         return !mover.mayAffect(storedAs) || mover.isWritable(new CopyKey(topicId, storedAs));
     }
 
-    @Override
-    public boolean isInTransit(int row) {
+    /** Returns whether a move is filling a row's partition or switching away from it. */
+    boolean isInTransit(int row) {
         return mayAffect(row) && (mover.isIncoming(key(row)) || mover.isUndecided(key(row)));
     }
 
@@ -248,7 +217,12 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
 
     @Override
     public ShardReplica replica() {
-        return replica;
+        return host.replica();
+    }
+
+    @Override
+    public CopyStaging copies() {
+        return host.copies().staging();
     }
 
     @Override
@@ -276,52 +250,38 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
 
     @Override
     public CompletableFuture<Void> flushed() {
-        return paths.flush().get();
+        return flush.flushed();
     }
 
     @Override
     public CompletableFuture<byte[]> read(int row, long fromOffset, long endOffset, int maxBytes) {
-        return paths.reader().read(row, fromOffset, endOffset, maxBytes);
+        return MovedBatches.read(host.log(), row, fromOffset, endOffset, maxBytes, context);
     }
 
     @Override
     public Executor readers() {
-        return paths.readers();
+        return context.moveReaders();
     }
 
     @Override
     public CompletableFuture<Void> append(PartitionCopy copy, long nowMs) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        paths.append().accept(new AppendTask(List.of(copy.asAppend()), true, () -> done.complete(null)), nowMs);
+        host.appends().add(new AppendTask(List.of(copy.asAppend()), true, () -> done.complete(null)), nowMs);
         return done;
     }
 
     @Override
     public CompletableFuture<Void> markExpired(int row, long logStartOffset) {
         PartitionTable partitions = log.partitions();
-        return paths.mark()
-                .apply(List.of(new LogStartAdvance(
-                        partitions.topicIdMsb(row),
-                        partitions.topicIdLsb(row),
-                        partitions.partition(row),
-                        logStartOffset)));
+        return marks.mark(List.of(new LogStartAdvance(
+                partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row), logStartOffset)));
     }
 
     @Override
     public boolean retire(int row, long logStartOffset, long nowMs) {
-        if (host.leaderEpoch() < 0) {
-            return false;
-        }
-        try {
-            replica.copies().retire(row, logStartOffset, nowMs);
-            host.onControlEntry();
-            return true;
-        } catch (LogFullException e) {
-            return false;
-        } catch (IOException e) {
-            host.goOffline(e);
-            return false;
-        }
+        return host.leaderEpoch() >= 0
+                && host.appendControl(() -> copies().retire(row, logStartOffset, nowMs))
+                        .isEmpty();
     }
 
     @Override
@@ -336,8 +296,8 @@ public final class ShardMoves implements MoveHost, MoveGate, MovedPartitions {
         CompletableFuture<Void> done = new CompletableFuture<>();
         TransactionalWriter announced = new TransactionalWriter(
                 writer.transactionalId(), writer.producerId(), writer.producerEpoch(), true, true);
-        transactions.add(
-                new AppendTask(List.of(), false, Long.MAX_VALUE, Optional.of(announced), () -> done.complete(null)));
+        transactions.add(new AppendTask(
+                List.of(), false, Long.MAX_VALUE, Optional.of(announced), Optional.empty(), () -> done.complete(null)));
         return done;
     }
 

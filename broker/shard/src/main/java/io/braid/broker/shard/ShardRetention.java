@@ -2,7 +2,6 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
-import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ShardRetention {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRetention.class);
 
-    private final TransactionParticipant.Host host;
+    private final ShardHost host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final RetentionChecks checks;
@@ -54,12 +54,7 @@ final class ShardRetention {
         }
     }
 
-    ShardRetention(
-            TransactionParticipant.Host host,
-            ShardStore log,
-            ShardReplica replica,
-            RetentionChecks checks,
-            Executor background) {
+    ShardRetention(ShardHost host, ShardStore log, ShardReplica replica, RetentionChecks checks, Executor background) {
         this.host = host;
         this.log = log;
         this.replica = replica;
@@ -149,27 +144,21 @@ final class ShardRetention {
             finish(false);
             return;
         }
-        List<LogStartAdvance> advances;
-        try {
+        List<LogStartAdvance> advances = new ArrayList<>();
+        Optional<Exception> failure = host.appendControl(() -> {
             rows.install();
-            advances = limit(slice.advances());
+            advances.addAll(limit(slice.advances()));
             if (!advances.isEmpty()) {
                 slice.advances().stream().filter(ExpiryMarks::isMark).forEach(advances::add);
                 replica.appendLogStarts(advances, packed, nowMs);
             }
-        } catch (LogFullException e) {
+        });
+        if (failure.isPresent()) {
             finish(false);
-            return;
-        } catch (IOException | RuntimeException e) {
-            host.goOffline(e);
-            finish(false);
-            return;
-        }
-        if (advances.isEmpty()) {
+        } else if (advances.isEmpty()) {
             onApplied(slice, Errors.NONE);
         } else {
             check.appended = true;
-            host.onControlEntry();
             host.whenCommitted(log.nextLsn(), error -> onApplied(slice, error));
         }
     }
@@ -185,7 +174,9 @@ final class ShardRetention {
             if (row < 0 || ExpiryMarks.isMark(one)) {
                 continue;
             }
-            long offset = Math.min(one.newLogStart(), replica.retentionLimit(row));
+            // The copies of a move must keep equal log start offsets.
+            long limit = host.moves().isInTransit(row) ? 0 : replica.lastStableOffset(row);
+            long offset = Math.min(one.newLogStart(), limit);
             if (offset < one.newLogStart()) {
                 checks.revisit(new Uuid(one.topicIdMsb(), one.topicIdLsb()), one.partition());
             }

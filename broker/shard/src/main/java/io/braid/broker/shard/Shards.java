@@ -359,14 +359,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         handoffs.submit();
     }
 
-    /** Like {@link #append(int, AppendTask)} for a single batch with acks=all and a condition on its key. */
-    public void appendToKey(int shardId, AppendTask task, KeyedAppend.Lookup lookup) {
-        ShardThread thread = enqueue(shardId, task, (host, nowMs) -> new KeyedAppend(host, task, lookup).start());
-        if (thread != null) {
-            thread.wake();
-        }
-    }
-
     private static boolean isSmall(Collection<AppendTask> tasks) {
         int batches = 0;
         long bytes = 0;

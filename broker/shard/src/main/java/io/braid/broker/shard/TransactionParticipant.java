@@ -7,12 +7,12 @@ import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionJoins;
-import io.braid.log.disk.LogFullException;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
@@ -37,8 +36,8 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread; the coordinator responds on other threads.
  */
-public final class TransactionParticipant implements ProducerJoins.Outcome {
-    private final Host host;
+final class TransactionParticipant implements AppendStage, ProducerJoins.Outcome {
+    private final ShardHost host;
     private final ShardStore log;
     private final ShardReplica replica;
     private final TransactionJoins coordinator;
@@ -46,43 +45,12 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
     /** By producer id, the topics with transaction markers that are not yet known to be on enough replicas. */
     private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
 
-    private MoveGate moves = MoveGate.NONE;
-
-    /** The local replica of the shard. All methods except {@link #submit} are called on its thread. */
-    public interface Host {
-        int shardId();
-
-        /** Returns the leader epoch, or -1 if this broker does not lead the shard or its log is offline. */
-        int leaderEpoch();
-
-        /** Returns whether the log no longer accepts appends. */
-        boolean offline();
-
-        /** Runs a step on the shard thread, passing the time in milliseconds. Any thread. */
-        void submit(LongConsumer step);
-
-        /** Accepts batches that are ready to be appended. */
-        void take(AppendTask task);
-
-        /** Appends the accepted batches that are not in the log yet. */
-        void appendPending(long nowMs);
-
-        /** Called after an entry that no task waits for was appended. */
-        void onControlEntry();
-
-        /** Reports NONE once the entries below the LSN are committed, or an error if the outcome is unknown. */
-        void whenCommitted(long lsn, Consumer<Errors> response);
-
-        /** Takes the shard offline because its log has failed. */
-        void goOffline(Exception e);
-    }
-
     /**
      * Creates the participant.
      *
      * @param log the replica's log
      */
-    public TransactionParticipant(Host host, ShardStore log, ShardReplica replica, TransactionJoins coordinator) {
+    TransactionParticipant(ShardHost host, ShardStore log, ShardReplica replica, TransactionJoins coordinator) {
         this.host = host;
         this.log = log;
         this.replica = replica;
@@ -90,8 +58,17 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         this.joins = new ProducerJoins(host.shardId(), this::sendJoin, this);
     }
 
+    @Override
+    public boolean holds(AppendTask task, long nowMs) {
+        if (task.writer().isEmpty() || host.leaderEpoch() < 0) {
+            return false;
+        }
+        add(task);
+        return true;
+    }
+
     /** Stages a task with transactional batches as soon as the shard has joined their transaction. */
-    public void add(AppendTask task) {
+    void add(AppendTask task) {
         joins.add(task);
     }
 
@@ -102,7 +79,7 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
 
     @Override
     public void stage(AppendTask task) {
-        host.take(task);
+        host.appends().take(task);
     }
 
     @Override
@@ -117,14 +94,10 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
         task.onDone().run();
     }
 
-    /** Fails all waiting tasks because this broker no longer leads. */
-    public void onLeadLost(Errors error) {
+    @Override
+    public void rejectAll(Errors error) {
         joins.onLeadLost(error);
         unsafeEnds.clear();
-    }
-
-    void restrict(MoveGate gate) {
-        moves = gate;
     }
 
     Optional<ProducerJoins.Membership> membership(long producerId) {
@@ -153,13 +126,13 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
                                 producerId));
     }
 
-    /** Expires waiting tasks. Must be called several times per second. */
+    @Override
     public void tick(long nowMs) {
         joins.tick(nowMs);
     }
 
     /** Implements {@link io.braid.broker.transaction.TransactionalShards#end}. */
-    public void end(
+    void end(
             int leaderEpoch,
             TransactionEnd end,
             ToIntFunction<Uuid> minInSyncReplicas,
@@ -170,12 +143,13 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
             response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
         } else if (leaderEpoch != epoch) {
             response.accept(leaderEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH);
-        } else if (moves.isUndecided(end.producerId())) {
-            moves.deferEnd(
-                    end.producerId(),
-                    laterMs -> end(leaderEpoch, end, minInSyncReplicas, laterMs, response),
-                    response,
-                    nowMs);
+        } else if (host.moves().isUndecided(end.producerId())) {
+            host.moves()
+                    .deferEnd(
+                            end.producerId(),
+                            laterMs -> end(leaderEpoch, end, minInSyncReplicas, laterMs, response),
+                            response,
+                            nowMs);
         } else if (!joins.onEnd(end)) {
             response.accept(Errors.NONE);
         } else {
@@ -249,25 +223,20 @@ public final class TransactionParticipant implements ProducerJoins.Outcome {
             response.accept(Errors.NOT_ENOUGH_REPLICAS);
             return;
         }
-        try {
-            if (rows.length > 0) {
-                replica.appendTransactionMarkers(
-                        moves.prepareMarkers(rows, nowMs),
-                        EndOfTransaction.of(
-                                end.producerId(), end.producerEpoch(), end.commit(), end.coordinatorEpoch(), nowMs),
-                        nowMs);
-                host.onControlEntry();
-            }
-            unsafeEnds.put(end.producerId(), topics);
-            host.whenCommitted(
-                    log.nextLsn(),
-                    error -> response.accept(outcome(error, end.producerId(), topics, minInSyncReplicas)));
-        } catch (LogFullException e) {
+        if (rows.length > 0
+                && host.appendControl(() -> appendMarkers(rows, end, nowMs)).isPresent()) {
             response.accept(Errors.KAFKA_STORAGE_ERROR);
-        } catch (IOException | RuntimeException e) {
-            host.goOffline(e);
-            response.accept(Errors.KAFKA_STORAGE_ERROR);
+            return;
         }
+        unsafeEnds.put(end.producerId(), topics);
+        host.whenCommitted(
+                log.nextLsn(), error -> response.accept(outcome(error, end.producerId(), topics, minInSyncReplicas)));
+    }
+
+    private void appendMarkers(int[] rows, TransactionEnd end, long nowMs) throws IOException {
+        ByteBuffer marker =
+                EndOfTransaction.of(end.producerId(), end.producerEpoch(), end.commit(), end.coordinatorEpoch(), nowMs);
+        replica.appendToEach(host.moves().prepareMarkers(rows, nowMs), marker, nowMs);
     }
 
     private Set<Uuid> topicsOf(int[] rows) {

@@ -151,6 +151,7 @@ class ClosedTopicsTest {
                         false,
                         Long.MAX_VALUE,
                         Optional.of(writer),
+                        Optional.empty(),
                         () -> done.complete(batch.error())));
 
         assertThat(close(brokers.leader, decider(), ClosedTopicsTest::forLong)).isNotNegative();

@@ -74,7 +74,12 @@ class ParkedAppendsTest {
         CompletableFuture<Void> done = new CompletableFuture<>();
         TransactionalWriter writer = new TransactionalWriter("id", TestBatches.PRODUCER, (short) 1, false);
         one.submit(new AppendTask(
-                List.of(batches), false, Long.MAX_VALUE, Optional.of(writer), () -> done.complete(null)));
+                List.of(batches),
+                false,
+                Long.MAX_VALUE,
+                Optional.of(writer),
+                Optional.empty(),
+                () -> done.complete(null)));
         return done;
     }
 

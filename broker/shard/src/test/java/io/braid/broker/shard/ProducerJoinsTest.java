@@ -29,7 +29,7 @@ class ProducerJoinsTest {
     /** Submits a write that is identified by its deadline. */
     private void write(int epoch, long deadlineMs) {
         TransactionalWriter writer = new TransactionalWriter("t", 7, (short) epoch, false);
-        joins.add(new AppendTask(List.of(), true, deadlineMs, Optional.of(writer), () -> {}));
+        joins.add(new AppendTask(List.of(), true, deadlineMs, Optional.of(writer), Optional.empty(), () -> {}));
     }
 
     private void respond(Errors error, long stamp) {

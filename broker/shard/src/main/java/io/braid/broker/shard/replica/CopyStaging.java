@@ -36,7 +36,6 @@ public final class CopyStaging {
     private final ShardStore store;
     private final CommitState commit;
     private final ShardReplica leader;
-    private final List<PartitionCopy> queued = new ArrayList<>();
     private final EntryBatch entries = new EntryBatch();
     private final List<Move> moves = new ArrayList<>();
     private final List<Staged> staged = new ArrayList<>();
@@ -48,9 +47,9 @@ public final class CopyStaging {
     private long records;
     private long nowMs;
 
-    CopyStaging(ShardStore store, CommitState commit, ShardReplica leader) {
+    public CopyStaging(ShardStore store, ShardReplica leader) {
         this.store = store;
-        this.commit = commit;
+        this.commit = leader.commitState();
         this.leader = leader;
     }
 
@@ -71,7 +70,7 @@ public final class CopyStaging {
     }
 
     /** Returns whether a copied transaction is open in a partition. */
-    static boolean hasOpenTransactions(ShardStore store, int row) {
+    public static boolean hasOpenTransactions(ShardStore store, int row) {
         long copiedEnd = store.partitions().copiedEnd(row);
         return copiedEnd > 0 && store.transactions().firstOpen(row, copiedEnd) < copiedEnd;
     }
@@ -82,8 +81,7 @@ public final class CopyStaging {
         for (long producerId : new TreeSet<>(transactions.openIn(row).keySet())) {
             if (transactions.firstOffset(row, producerId) < store.partitions().copiedEnd(row)) {
                 short epoch = transactions.epoch(row, producerId);
-                leader.appendTransactionMarkers(
-                        new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
+                leader.appendToEach(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
             }
         }
     }
@@ -137,39 +135,46 @@ public final class CopyStaging {
         return deletions;
     }
 
-    void enqueue(PartitionCopy copy) {
-        queued.add(copy);
+    public static boolean hasCopies(List<PartitionAppend> appends) {
+        for (int i = 0; i < appends.size(); i++) {
+            if (appends.get(i).copy() != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
-     * Appends the queued changes in order. Afterward each has a result or an error.
+     * Passes the producers' batches to {@link ShardReplica#append}, and then appends the copies in order. Afterward each
+     * has a result or an error.
      *
-     * @throws IOException if some changes were not appended completely
+     * @throws IOException if some were not appended completely
      */
-    void appendQueued(int epoch, OpenTransactionLimit.Account limit, long timeMs) throws IOException {
-        leaderEpoch = epoch;
+    public void append(List<PartitionAppend> appends, long timeMs) throws IOException {
+        leaderEpoch = leader.leaderEpoch();
         nowMs = timeMs;
+        List<PartitionAppend> produced = new ArrayList<>();
+        List<PartitionCopy> copies = new ArrayList<>();
+        for (PartitionAppend append : appends) {
+            if (append.copy() == null) {
+                produced.add(append);
+            } else if (leader.admit(append)) {
+                leader.staging().watches().onUnknownKeys(append);
+                copies.add(append.copy());
+            }
+        }
         try {
-            for (PartitionCopy copy : queued) {
-                add(copy, limit);
+            leader.append(produced, nowMs);
+            for (PartitionCopy copy : copies) {
+                add(copy, leader.staging().transactionLimit());
             }
             flush();
-            queued.clear();
         } catch (IOException | RuntimeException e) {
-            failQueued(e);
+            clear();
+            copies.stream().filter(copy -> copy.position() == null).forEach(copy -> copy.asAppend()
+                    .fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
             throw e;
         }
-    }
-
-    /** Fails the queued changes that have no result yet. */
-    void failQueued(Exception cause) {
-        clear();
-        for (PartitionCopy copy : queued) {
-            if (copy.position() == null) {
-                copy.asAppend().fail(Errors.KAFKA_STORAGE_ERROR, cause.getMessage());
-            }
-        }
-        queued.clear();
     }
 
     private void add(PartitionCopy copy, OpenTransactionLimit.Account limit) throws IOException {

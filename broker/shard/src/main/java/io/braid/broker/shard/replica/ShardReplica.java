@@ -14,13 +14,11 @@ import io.braid.log.table.EpochTable;
 import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -46,24 +44,21 @@ public final class ShardReplica {
     private final int shardId;
     private final ReplicaConfig config;
     private final ShardStore store;
+    private final BatchAdmission admission;
     private final BatchStaging staging;
     private final CommitState commit;
     private final FetchResponder responder;
     private final RejectedBatches rejected = new RejectedBatches();
 
-    private MovedPartitions moved = MovedPartitions.NONE;
+    private AppendRule[] rules = {};
     private ShardAssignment assignment;
-    /** Null until the first copy. */
-    private CopyStaging copyStaging;
     /** Null unless this broker leads. */
     private LeaderState leader;
     /** Null unless this broker follows a leader. */
     private FollowerState follower;
 
-    /** The LSN beyond which a leader does not commit while a restore point is cut. */
+    /** The LSN beyond which a leader does not commit; see {@link #holdCommits}. */
     private long commitLimit = Long.MAX_VALUE;
-
-    private IntToLongFunction erasedEnds = row -> 0;
 
     private long appendedBatches;
     private long appendedRecords;
@@ -73,6 +68,7 @@ public final class ShardReplica {
         this.shardId = shardId;
         this.config = config;
         this.store = store;
+        this.admission = new BatchAdmission(this, store, rejected);
         this.staging = new BatchStaging(store, rejected);
         this.commit = new CommitState(store, listener);
         this.responder = new FetchResponder(shardId, store);
@@ -172,7 +168,7 @@ public final class ShardReplica {
     }
 
     /**
-     * Validates batches, sets their offsets and leader epoch in place, and appends them. They form one document unless
+     * Validates producers' batches, sets their offsets and leader epoch in place, and appends them. They form one document unless
      * it would be too large or a partition has several batches. Afterward each batch has an error, is in the log, or is
      * a duplicate with its original offsets.
      *
@@ -184,19 +180,14 @@ public final class ShardReplica {
         try {
             while (next < appends.size()) {
                 PartitionAppend append = appends.get(next);
-                boolean admitted = admit(append);
-                if (admitted && append.copy() == null) {
+                if (admit(append)) {
                     stage(append, nowMs);
-                } else if (admitted) {
-                    staging.watches().onUnknownKeys(append);
-                    copies().enqueue(append.copy());
                 }
                 next++;
             }
             appendStaged(nowMs);
             confirmRejections(appends, lsnBefore, nowMs);
         } catch (IOException | RuntimeException e) {
-            copies().failQueued(e);
             appends.stream()
                     .filter(PartitionAppend::needsCurrentLeader)
                     .forEach(append -> append.fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage()));
@@ -204,9 +195,6 @@ public final class ShardReplica {
                 reject(appends.get(next++), Errors.KAFKA_STORAGE_ERROR, e.getMessage());
             }
             throw e;
-        }
-        if (copyStaging != null && leader != null) {
-            copyStaging.appendQueued(leader.leaderEpoch(), staging.transactionLimit(), nowMs);
         }
     }
 
@@ -255,29 +243,21 @@ public final class ShardReplica {
             return;
         }
         int row = findOrAdd(append);
-        // A promotion aborts the copied transactions, but an unclean election can lose those markers.
-        boolean aborts = CopyStaging.hasOpenTransactions(store, row);
-        if (aborts || staging.entries().bytes() > MAX_DOCUMENT_BYTES || staging.has(row)) {
+        if (staging.entries().bytes() > MAX_DOCUMENT_BYTES || staging.has(row)) {
             appendStaged(nowMs);
         }
-        if (aborts) {
-            copies().abortTransactions(row, nowMs);
+        for (AppendRule rule : rules) {
+            rule.beforeBatch(append, row, nowMs);
         }
-        skipErasedOffsets(append, row, nowMs);
-        staging.stage(append, row, leader.leaderEpoch(), leader.leaderEpoch() + moved.epochOffset(row));
+        staging.stage(append, row, leader.leaderEpoch(), partitionEpoch(row));
     }
 
-    /** Fills the offsets that an unclean election has lost with an empty batch, if an erasure would remove new records there. */
-    private void skipErasedOffsets(PartitionAppend append, int row, long nowMs) throws IOException {
-        long lost = erasedEnds.applyAsLong(row) - store.partitions().nextOffset(row);
-        if (lost > 0 && lost <= Integer.MAX_VALUE) {
-            long timestampMs =
-                    BatchHeader.maxTimestamp(append.batch(), append.batch().position());
-            ByteBuffer empty = ByteBuffer.allocate(BatchHeader.SIZE);
-            BatchHeader.write(empty, 0, BatchHeader.SIZE, 0, 0, lost - 1, -1, timestampMs, 0);
-            appendStaged(nowMs);
-            appendToEach(new int[] {row}, 0, 1, empty, nowMs);
+    private int partitionEpoch(int row) {
+        int epoch = leader.leaderEpoch();
+        for (AppendRule rule : rules) {
+            epoch += rule.epochOffset(row);
         }
+        return epoch;
     }
 
     /**
@@ -292,12 +272,12 @@ public final class ShardReplica {
         return settled() && (row < 0 || !append.keyCheck().mayHaveRecordFrom(highWatermark(row), end));
     }
 
-    /** Returns the part of this replica that handles mirrored partitions. */
-    public CopyStaging copies() {
-        if (copyStaging == null) {
-            copyStaging = new CopyStaging(store, commit, this);
-        }
-        return copyStaging;
+    BatchStaging staging() {
+        return staging;
+    }
+
+    CommitState commitState() {
+        return commit;
     }
 
     void countAppended(int batches, long records, long bytes) {
@@ -306,66 +286,29 @@ public final class ShardReplica {
         appendedBytes += bytes;
     }
 
-    /** Returns false after rejecting a batch that this replica must not append, regardless of its sequence. */
-    private boolean admit(PartitionAppend append) {
-        if (leader == null
-                || append.isFenced(leader.leaderEpoch())
-                || (append.copy() == null && !isWritable(append.topicId(), append.partition()))) {
-            reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
-        } else if (append.isTopicDeleted() || commit.isDying(append.topicId())) {
-            append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
-        } else if (append.awaitsRestore()) {
-            reject(append, Errors.NOT_ENOUGH_REPLICAS, "the partition is being restored; see braid topics restores");
-        } else if (!leader.hasEnoughInSync(append.minInSyncReplicas())) {
-            reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append));
-        } else if (append.copy() == null && append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
-            append.fail(Errors.MESSAGE_TOO_LARGE, tooLarge(append));
-        } else {
-            return true;
-        }
-        return false;
+    /** See {@link BatchAdmission#admit}. */
+    boolean admit(PartitionAppend append) {
+        return admission.admit(append, leader);
     }
 
     /** Rejects a batch with a retriable error. Its producer is expected to resend it. Does not wait for rows. */
     public void reject(PartitionAppend append, Errors error, String message) {
-        if (append.copy() == null && !tryRecordRejection(append)) {
-            onBatchesDropped();
-        }
-        append.fail(error, message);
+        admission.reject(append, error, message);
     }
 
-    private boolean tryRecordRejection(PartitionAppend append) {
-        long producerId = append.producerId();
-        try {
-            if (!store.isCached(append.topicId(), append.partition(), producerId)) {
+    /** Sets the rules of the features, which apply in this order. */
+    public void useRules(AppendRule... all) {
+        rules = all.clone();
+    }
+
+    /** See {@link AppendRule#isWritable}. */
+    public boolean isWritable(Uuid topicId, int partition) {
+        for (AppendRule rule : rules) {
+            if (!rule.isWritable(topicId, partition)) {
                 return false;
             }
-            int row = find(append.topicId(), append.partition());
-            rejected.add(append, row, store.producers());
-            append.onLogStart(row < 0 ? 0 : store.partitions().logStartOffset(row));
-            return true;
-        } catch (UncheckedIOException e) {
-            return false; // The log has failed or is closed, which may be the reason for the rejection.
         }
-    }
-
-    public void onMoves(MovedPartitions partitions) {
-        moved = partitions;
-    }
-
-    /** Returns the offset up to which retention may delete. The copies of a move must keep equal log start offsets. */
-    public long retentionLimit(int row) {
-        return moved.isInTransit(row) ? 0 : lastStableOffset(row);
-    }
-
-    /** See {@link MovedPartitions#isWritable}. */
-    public boolean isWritable(Uuid topicId, int partition) {
-        return moved.isWritable(topicId, partition);
-    }
-
-    /** Sets the source of each row's offset below which active erasures remove records. */
-    public void useErasedEnds(IntToLongFunction byRow) {
-        erasedEnds = byRow;
+        return true;
     }
 
     /** Limits the transactions that {@link #append} opens. */
@@ -503,16 +446,13 @@ public final class ShardReplica {
     }
 
     /**
-     * Appends a transaction marker to each of the partitions, in which the producer has an open transaction. A large
-     * number of markers spans several documents, so a failure may leave the transaction open in some partitions.
-     *
-     * @param rows the rows of the partitions
-     * @param end a control batch from {@link io.braid.protocol.records.EndOfTransaction}, which is copied for each
-     *     partition
+     * Appends the staged batches, and then a copy of a small batch, such as a transaction marker, to each row's partition.
+     * A large number of copies spans several documents, so a failure may leave some partitions without one.
      */
-    public void appendTransactionMarkers(int[] rows, ByteBuffer end, long nowMs) throws IOException {
+    public void appendToEach(int[] rows, ByteBuffer template, long nowMs) throws IOException {
+        appendStaged(nowMs);
         for (int from = 0; from < rows.length; from += MAX_ENDS) {
-            appendToEach(rows, from, Math.min(rows.length, from + MAX_ENDS), end, nowMs);
+            appendToEach(rows, from, Math.min(rows.length, from + MAX_ENDS), template, nowMs);
         }
     }
 
@@ -527,7 +467,7 @@ public final class ShardReplica {
             offsets[i - from] = store.partitions().nextOffset(rows[i]);
             batches.put(at, template, template.position(), size);
             BatchHeader.setBaseOffset(batches, at, offsets[i - from]);
-            BatchHeader.setLeaderEpoch(batches, at, leader.leaderEpoch() + moved.epochOffset(rows[i]));
+            BatchHeader.setLeaderEpoch(batches, at, partitionEpoch(rows[i]));
             staging.entries().addBatch(rows[i], leader.leaderEpoch(), batches.slice(at, size));
         }
         appendEntries(nowMs);
@@ -645,7 +585,7 @@ public final class ShardReplica {
     /** Completes a committed acks=all append, and fails it if the ISR has shrunk below its minimum. */
     public void complete(PartitionAppend append) {
         if (append.error() == Errors.NONE && leader != null && !leader.hasEnoughInSync(append.minInSyncReplicas())) {
-            append.fail(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, notEnough(append));
+            append.fail(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, BatchAdmission.notEnough(append, leader));
         }
     }
 
@@ -841,15 +781,5 @@ public final class ShardReplica {
         }
         commit.advance(store.nextLsn());
         return true;
-    }
-
-    private static String tooLarge(PartitionAppend append) {
-        return "the batch has " + append.batch().remaining()
-                + " bytes, but regardless of max.message.bytes, the broker stores at most "
-                + EntryBatch.MAX_BATCH_BYTES;
-    }
-
-    private String notEnough(PartitionAppend append) {
-        return "min.insync.replicas=" + append.minInSyncReplicas() + ", but the ISR size is " + leader.inSyncCount();
     }
 }

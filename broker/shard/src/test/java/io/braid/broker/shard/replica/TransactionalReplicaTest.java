@@ -33,7 +33,7 @@ class TransactionalReplicaTest {
         for (int i = 0; i < rows.length; i++) {
             rows[i] = row(partitions[i]);
         }
-        leader.appendTransactionMarkers(
+        leader.appendToEach(
                 rows, EndOfTransaction.of(TestBatches.PRODUCER, (short) epoch, commit, 0, f.nowMs), f.nowMs);
         leader.advanceCommit();
     }
@@ -99,7 +99,7 @@ class TransactionalReplicaTest {
         int row = follower.find(TestBatches.TOPIC, 0);
         assertThat(follower.lastStableOffset(row)).isZero();
         assertThat(copy.transactions().firstOffset(row, TestBatches.PRODUCER)).isZero();
-        follower.appendTransactionMarkers(
+        follower.appendToEach(
                 new int[] {row}, EndOfTransaction.of(TestBatches.PRODUCER, (short) 0, true, 0, f.nowMs), f.nowMs);
         follower.advanceCommit();
         assertThat(follower.lastStableOffset(row)).isEqualTo(4);
