@@ -66,13 +66,7 @@ final class MoveRole implements MoveEnvironment, Component {
     }
 
     private CompletableFuture<MoveResponse> serve(MoveRequest request) {
-        CompletableFuture<MoveResponse> response = new CompletableFuture<>();
-        if (!node.shards()
-                .moves(
-                        request.location().shardId(),
-                        (moves, nowMs) -> moves.handle(request, response::complete, nowMs))) {
-            response.complete(new MoveResponse(Errors.NOT_LEADER_OR_FOLLOWER));
-        }
+        CompletableFuture<MoveResponse> response = node.shards().serve(request);
         return node.runtime()
                 .completeOnTimeout(response, new MoveResponse(Errors.REQUEST_TIMED_OUT), TIMEOUT.toMillis());
     }

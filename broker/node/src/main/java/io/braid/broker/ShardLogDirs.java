@@ -5,6 +5,7 @@ import io.braid.broker.shard.PartitionReads;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.topic.LogDirs;
 import io.braid.image.CopyKey;
+import io.braid.log.SharedLog;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.PartitionView;
 import io.braid.log.table.TableReader;
@@ -76,17 +77,16 @@ final class ShardLogDirs implements LogDirs {
 
     @Override
     public CompletableFuture<Void> forEachStored(int shardId, Consumer<Stored> visitor) {
-        CompletableFuture<TableReader> opened = new CompletableFuture<>();
-        boolean submitted = shards.inspect(shardId, log -> {
-            try {
-                opened.complete(log.tableSnapshot().reader());
-            } catch (SegmentDeletedException | RuntimeException e) {
-                opened.completeExceptionally(new KafkaStorageException(e));
-            }
-        });
-        return submitted
-                ? opened.thenAcceptAsync(table -> forEach(table, visitor), readers)
-                : CompletableFuture.completedFuture(null);
+        return shards.inspect(shardId, log -> open(log).thenAcceptAsync(table -> forEach(table, visitor), readers))
+                .thenCompose(visit -> visit.orElse(CompletableFuture.completedFuture(null)));
+    }
+
+    private static CompletableFuture<TableReader> open(SharedLog log) {
+        try {
+            return CompletableFuture.completedFuture(log.tableSnapshot().reader());
+        } catch (SegmentDeletedException | RuntimeException e) {
+            return CompletableFuture.failedFuture(new KafkaStorageException(e));
+        }
     }
 
     private static void forEach(TableReader table, Consumer<Stored> visitor) {

@@ -7,6 +7,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.log.SharedLog;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToLongFunction;
 
 /** Totals across all shards, computed periodically on the shard threads and exposed as gauges. Thread-safe. */
 final class ShardTotals implements Component {
@@ -46,16 +47,20 @@ final class ShardTotals implements Component {
         return most[0];
     }
 
+    private void sum(ToLongFunction<SharedLog> value, AtomicLong total) {
+        var unused = shards.fold(value, Long::sum).thenAccept(total::set);
+    }
+
     /** Queries every shard. The totals are updated asynchronously. */
     private void refresh() {
         if (refreshing.getAndSet(true)) {
             return; // Queries must not accumulate for a stalled shard thread.
         }
-        shards.total(log -> log.sizeBytes(), logBytes::set);
-        shards.total(log -> log.partitions().size(), partitions::set);
-        shards.total(log -> log.partitions().heapBytes() + log.producers().heapBytes(), tableBytes::set);
-        shards.total(log -> log.transactions().openCount(), openTransactions::set);
-        shards.fold(ShardTotals::heldBack, Math::max, most -> {
+        sum(log -> log.sizeBytes(), logBytes);
+        sum(log -> log.partitions().size(), partitions);
+        sum(log -> log.partitions().heapBytes() + log.producers().heapBytes(), tableBytes);
+        sum(log -> log.transactions().openCount(), openTransactions);
+        var unused = shards.fold(ShardTotals::heldBack, Math::max).thenAccept(most -> {
             heldBack.set(most);
             refreshing.set(false);
         });

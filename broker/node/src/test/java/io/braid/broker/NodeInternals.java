@@ -7,7 +7,6 @@ import io.braid.log.SharedLog;
 import io.braid.log.store.MeteredStore;
 import io.braid.log.store.StoreOperation;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
@@ -33,9 +32,9 @@ public final class NodeInternals {
     public static long shardsWithState(BraidNode node, Uuid topic) {
         long msb = topic.getMostSignificantBits();
         long lsb = topic.getLeastSignificantBits();
-        CompletableFuture<Long> count = new CompletableFuture<>();
-        node.shards().total(log -> log.partitions().allOfTopicMatch(msb, lsb, row -> false) ? 0 : 1, count::complete);
-        return count.join();
+        return node.shards()
+                .fold(log -> log.partitions().allOfTopicMatch(msb, lsb, row -> false) ? 0 : 1, Long::sum)
+                .join();
     }
 
     /** Returns the totals of the broker's downloads from the object store. */
@@ -45,9 +44,6 @@ public final class NodeInternals {
 
     /** Reads a shard's log on its thread. Returns empty while the shard is not open. */
     public static <T> Optional<T> inspect(BraidNode node, int shardId, Function<SharedLog, T> read) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        return node.shards().inspect(shardId, log -> result.complete(read.apply(log)))
-                ? Optional.of(result.join())
-                : Optional.empty();
+        return node.shards().inspect(shardId, read).join();
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.simulation.coordinators;
 
 import io.braid.broker.shard.AppendTask;
-import io.braid.broker.shard.TransactionParticipant;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;

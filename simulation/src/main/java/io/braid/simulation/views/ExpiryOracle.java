@@ -1,7 +1,6 @@
 package io.braid.simulation.views;
 
 import io.braid.broker.shard.ExpiryKeys;
-import io.braid.broker.shard.TransactionParticipant;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -50,8 +49,7 @@ final class ExpiryOracle {
         Probes.around("io.braid.broker.shard.ShardDeletions.moveLogStart", call -> {
             cluster.caller()
                     .flatMap(machine -> cluster.image().topic(call.argument(Uuid.class)))
-                    .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX)
-                            && leads(call))
+                    .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX) && leads(call))
                     .ifPresent(topic -> onPurge(topic, call));
             return call.proceed();
         });
@@ -59,9 +57,7 @@ final class ExpiryOracle {
                 .ifPresent(machine -> unreadableShards.add(shardId(call))));
         Probes.after("io.braid.broker.shard.ShardRetention.start", call -> {
             if (verifying && cluster.caller().isPresent() && leads(call)) {
-                marks.put(
-                        shardId(call),
-                        logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
+                marks.put(shardId(call), logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
             }
         });
     }
@@ -77,9 +73,12 @@ final class ExpiryOracle {
                 to < 0 ? Long.MAX_VALUE : to));
     }
 
-private static int shardId(Probes.Call call) { return Probes.read(call.self(), "host.shardId", Integer.class); }
+    private static int shardId(Probes.Call call) {
+        return Probes.read(call.self(), "host.shardId", Integer.class);
+    }
 
-private static boolean leads(Probes.Call call) { return Probes.read(call.self(), "replica", ShardReplica.class).leads();
+    private static boolean leads(Probes.Call call) {
+        return Probes.read(call.self(), "replica", ShardReplica.class).leads();
     }
 
     private static long logStart(Probes.Call call, Uuid topic, int storedAs) {

@@ -14,10 +14,10 @@ import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,12 +171,11 @@ public final class LogCleaner implements Component {
 
     /** Returns a snapshot of the shard's log, or empty if the shard is not on this node or is not fully committed. */
     private Optional<CompactionScan> scan(int shard) throws InterruptedException {
-        BlockingQueue<Optional<CompactionScan>> response = new ArrayBlockingQueue<>(1);
-        if (!shards.compactionScan(shard, response::add)) {
+        try {
+            return shards.compactionScan(shard).get(SNAPSHOT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
             return Optional.empty();
         }
-        Optional<CompactionScan> scan = response.poll(SNAPSHOT_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        return scan == null ? Optional.empty() : scan;
     }
 
     private Optional<CompactionResult> run(int shard, CompactionScan scan, CompactionPolicy policy)

@@ -493,8 +493,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
 
     private CompletableFuture<Integer> process(Part part, boolean close) {
         if (!close) {
-            return CompletableFuture.completedFuture(
-                    shards.reopen(part.shardId(), part.topicId(), part.owner()) ? 0 : -1);
+            return shards.reopen(part.shardId(), part.topicId(), part.owner()).thenApply(done -> done ? 0 : -1);
         }
         closedSome = true;
         return shards.closeEmpty(

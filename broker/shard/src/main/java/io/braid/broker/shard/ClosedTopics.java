@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -70,6 +72,18 @@ final class ClosedTopics {
                     return state.logStartOffset() == state.nextOffset();
                 });
         return empty ? ends[0] : NOT_EMPTY;
+    }
+
+    /** Implements {@link Shards#ends}. */
+    void ends(List<Uuid> topics, Consumer<long[]> respond, long nowMs) {
+        LongConsumer read = laterMs -> {
+            if (!host.offline()) {
+                respond.accept(topics.stream()
+                        .mapToLong(topic -> ends(log.partitions(), topic))
+                        .toArray());
+            }
+        };
+        host.afterLoading(rows -> topics.forEach(rows::addUntilRecords), read, nowMs);
     }
 
     /**

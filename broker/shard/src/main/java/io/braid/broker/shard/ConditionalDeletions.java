@@ -65,11 +65,10 @@ public final class ConditionalDeletions {
                 .toList();
         Command command = new Command.DeleteEmptyTopics(List.of(new Command.EmptyTopic(topicId, leaders)));
         CompletableFuture<Boolean> released = new CompletableFuture<>();
+        ShardCall.Work<Errors> fence = (host, respond, nowMs) ->
+                respond.accept(host.closed().fence(topic, home.leaderEpoch(), endOffset, released, nowMs));
         return shards.open()
-                .query(
-                        home.id(),
-                        (host, nowMs) -> host.closed().fence(topic, home.leaderEpoch(), endOffset, released, nowMs),
-                        Errors.NOT_LEADER_OR_FOLLOWER)
+                .call(home.id(), Errors.NOT_LEADER_OR_FOLLOWER, fence)
                 .thenCompose(error -> switch (error) {
                     case NONE -> submit(command, home.id(), released);
                     case NOT_LEADER_OR_FOLLOWER ->

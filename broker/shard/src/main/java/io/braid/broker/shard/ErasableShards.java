@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -72,19 +73,12 @@ public final class ErasableShards {
     /** See {@link LogErasure#poll}. The result is empty if the log is closed or offline. */
     public CompletableFuture<Optional<Polled>> poll(
             int shardId, ErasurePolicy policy, Optional<String> behind, long wallMs) {
-        CompletableFuture<Optional<Polled>> result = new CompletableFuture<>();
-        ShardHost host = open.find(shardId);
-        boolean submitted = host != null
-                && host.thread().submitControl(nowMs -> {
-                    if (!host.offline()) {
-                        host.run(
-                                (same, sameMs) -> result.complete(Optional.of(new Polled(
-                                        host.log().erasure().poll(policy, behind, wallMs), sizeBytes(host.log())))),
-                                nowMs);
-                    }
-                    result.complete(Optional.empty());
-                });
-        return submitted ? result : CompletableFuture.completedFuture(Optional.empty());
+        return open.query(shardId, Delivery.CONTROL, Optional.empty(), host -> {
+            SharedLog log = host.log();
+            return host.offline()
+                    ? Optional.empty()
+                    : Optional.of(new Polled(log.erasure().poll(policy, behind, wallMs), sizeBytes(log)));
+        });
     }
 
     private static long sizeBytes(SharedLog log) {

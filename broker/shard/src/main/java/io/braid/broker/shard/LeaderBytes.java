@@ -87,7 +87,7 @@ public final class LeaderBytes {
 
     private void forget(int shardId) {
         if (byShard.remove(shardId) != null) {
-            shards.inspect(shardId, log -> log.partitions().takeSizeChanges(false));
+            var unused = shards.inspect(shardId, log -> log.partitions().takeSizeChanges(false));
         }
     }
 
@@ -161,13 +161,11 @@ public final class LeaderBytes {
         return new Totals(bytes, now);
     }
 
-    /** Runs a query on the shard's thread. The result is empty if the shard is not open or its queue is full. */
+    /** Runs a query on the shard's thread. The result is empty if the shard is unavailable. An exception fails only the query. */
     private <T> CompletableFuture<Optional<T>> onShard(int shardId, Function<SharedLog, T> query) {
-        CompletableFuture<Optional<T>> result = new CompletableFuture<>();
-        if (!shards.inspect(shardId, log -> result.completeAsync(() -> Optional.of(query.apply(log)), Runnable::run))) {
-            result.complete(Optional.empty());
-        }
-        return result;
+        return shards.inspect(
+                        shardId, log -> CompletableFuture.completedFuture(log).thenApply(query))
+                .thenApply(result -> result.map(CompletableFuture::join));
     }
 
     private static List<String> prefixesOf(Uuid topicId, ClusterImage image, TopicLimits limits) {

@@ -59,8 +59,7 @@ public final class MirrorShardAccess {
      * request no more than a few thousand at a time.
      */
     public CompletableFuture<Result<CopyPosition>> positions(int shardId, int leaderEpoch, List<Partition> partitions) {
-        CompletableFuture<Result<CopyPosition>> response = new CompletableFuture<>();
-        return submit(shardId, response, (host, nowMs) -> new PositionLookup(host, partitions, response::complete)
+        return call(shardId, (host, respond, nowMs) -> new PositionLookup(host, partitions, respond)
                 .start(leaderEpoch, nowMs));
     }
 
@@ -71,9 +70,8 @@ public final class MirrorShardAccess {
      */
     public CompletableFuture<Result<Transaction>> openTransactions(
             int shardId, int leaderEpoch, Predicate<Uuid> topics) {
-        CompletableFuture<Result<Transaction>> response = new CompletableFuture<>();
-        return submit(shardId, response, (host, nowMs) -> host.copies()
-                .openTransactions(leaderEpoch, topics, nowMs, response::complete));
+        return call(
+                shardId, (host, respond, nowMs) -> host.copies().openTransactions(leaderEpoch, topics, nowMs, respond));
     }
 
     /**
@@ -82,16 +80,11 @@ public final class MirrorShardAccess {
      */
     public CompletableFuture<Result<Transaction>> abortTransactions(
             int shardId, int leaderEpoch, Predicate<Uuid> topics) {
-        CompletableFuture<Result<Transaction>> response = new CompletableFuture<>();
-        return submit(shardId, response, (host, nowMs) -> host.copies()
-                .abortTransactions(leaderEpoch, topics, nowMs, response::complete));
+        return call(shardId, (host, respond, nowMs) -> host.copies()
+                .abortTransactions(leaderEpoch, topics, nowMs, respond));
     }
 
-    private <T> CompletableFuture<Result<T>> submit(
-            int shardId, CompletableFuture<Result<T>> response, OpenShards.HostAction query) {
-        if (!shards.open().submit(shardId, query)) {
-            response.complete(Result.failed(Errors.NOT_LEADER_OR_FOLLOWER));
-        }
-        return response;
+    private <T> CompletableFuture<Result<T>> call(int shardId, ShardCall.Work<Result<T>> work) {
+        return shards.open().call(shardId, Result.failed(Errors.NOT_LEADER_OR_FOLLOWER), work);
     }
 }

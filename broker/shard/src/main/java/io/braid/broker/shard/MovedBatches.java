@@ -64,8 +64,9 @@ public final class MovedBatches {
         return shards.open()
                 .query(
                         shardId,
-                        (host, nowMs) -> Optional.of(host.log().tableSnapshot()),
-                        Optional.<TableSnapshot>empty())
+                        ShardCall.Delivery.QUEUED,
+                        Optional.<TableSnapshot>empty(),
+                        host -> Optional.of(host.log().tableSnapshot()))
                 .thenApply(tables -> tables.orElseThrow(Errors.NOT_LEADER_OR_FOLLOWER::exception));
     }
 

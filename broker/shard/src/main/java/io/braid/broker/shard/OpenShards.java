@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.broker.shard.replica.ReplicaFetch;
@@ -21,7 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -191,32 +193,29 @@ final class OpenShards {
         return hosts.containsKey(shardId);
     }
 
-    /** Submits an action to the shard's thread. Returns false if the shard is not open or the queue is full. */
+    /** Submits an action without a result. Returns false if the shard is not open or the queue is full. */
     boolean submit(int shardId, HostAction action) {
         ShardHost host = hosts.get(shardId);
         return host != null && host.thread().submit(nowMs -> host.run(action, nowMs));
     }
 
-    /** Submits an action that responds to a caller. Runs {@code unavailable} if the action is not submitted or throws. */
-    void submit(int shardId, HostAction action, Runnable unavailable) {
-        ShardHost host = hosts.get(shardId);
-        if (host == null || !host.thread().submit(orElse(host, action, unavailable))) {
-            unavailable.run();
-        }
+    /** Submits work whose result goes to a callback; see {@link ShardCall}. */
+    <T> void call(int shardId, T unavailable, Consumer<T> response, ShardCall.Work<T> work) {
+        new ShardCall<>(unavailable, response).submit(hosts.get(shardId), Delivery.QUEUED, work);
     }
 
-    private static ShardMessage orElse(ShardHost host, HostAction action, Runnable failed) {
-        return nowMs -> {
-            if (!host.run(action, nowMs)) {
-                failed.run();
-            }
-        };
-    }
-
-    /** Computes a value on the shard's thread. The result is {@code unavailable} if that is not submitted or throws. */
-    <T> CompletableFuture<T> query(int shardId, BiFunction<ShardHost, Long, T> query, T unavailable) {
+    /** Submits work whose result completes a future; see {@link ShardCall}. */
+    <T> CompletableFuture<T> call(int shardId, T unavailable, ShardCall.Work<T> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        submit(shardId, (host, nowMs) -> result.complete(query.apply(host, nowMs)), () -> result.complete(unavailable));
+        call(shardId, unavailable, result::complete, work);
+        return result;
+    }
+
+    /** Submits a {@link ShardCall} that computes its result immediately. */
+    <T> CompletableFuture<T> query(int shardId, Delivery delivery, T unavailable, Function<ShardHost, T> query) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        new ShardCall<>(unavailable, result::complete)
+                .submit(hosts.get(shardId), delivery, (host, respond, nowMs) -> respond.accept(query.apply(host)));
         return result;
     }
 
@@ -239,7 +238,11 @@ final class OpenShards {
         if (host == null) {
             return false;
         }
-        ShardMessage message = orElse(host, action, failed);
+        ShardMessage message = nowMs -> {
+            if (!host.run(action, nowMs)) {
+                failed.run();
+            }
+        };
         if (host.thread().writeHere(nowMs -> host.tryServeInline(fetch, message, nowMs))) {
             return true;
         }

@@ -1,10 +1,10 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.log.table.TableSnapshot;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * Reads which partitions of this broker's shards have changed or have data, for the links of other clusters.
@@ -26,19 +26,13 @@ public final class ShardChanges {
 
     /** Returns the partitions whose high watermark or log start offset has moved after a cursor. */
     public CompletableFuture<Optional<Changes>> changes(int shardId, ChangeJournal.Read read) {
-        return onShard(shardId, reads -> reads.changes(read));
+        return open.query(
+                shardId, Delivery.QUEUED, Optional.empty(), host -> host.reads().changes(read));
     }
 
     /** Returns the state of all partitions, unless the shard's journal is no longer the given one. */
     public CompletableFuture<Optional<TableSnapshot>> table(int shardId, long journal) {
-        return onShard(shardId, reads -> reads.table(journal));
-    }
-
-    private <T> CompletableFuture<Optional<T>> onShard(int shardId, Function<ShardReads, Optional<T>> read) {
-        CompletableFuture<Optional<T>> result = new CompletableFuture<>();
-        if (!open.submit(shardId, (host, nowMs) -> result.complete(read.apply(host.reads())))) {
-            result.complete(Optional.empty());
-        }
-        return result;
+        return open.query(
+                shardId, Delivery.QUEUED, Optional.empty(), host -> host.reads().table(journal));
     }
 }

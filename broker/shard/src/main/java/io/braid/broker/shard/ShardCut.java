@@ -1,10 +1,16 @@
 package io.braid.broker.shard;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.log.copy.LogSnapshot;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -19,6 +25,7 @@ public final class ShardCut implements AutoCloseable {
     private static final int CATALOG_RETRIES = 160;
 
     private static final long CATALOG_RETRY_MS = 50;
+    private static final String UNAVAILABLE = "is offline or overloaded";
 
     private final ShardHost host;
     private final int leaderEpoch;
@@ -35,37 +42,25 @@ public final class ShardCut implements AutoCloseable {
 
     /** Returns the history of a leader's log, without affecting the shard. */
     public static CompletableFuture<LogHistory> history(Shards shards, int shardId, int leaderEpoch) {
-        CompletableFuture<LogHistory> result = new CompletableFuture<>();
-        boolean submitted = shards.open().submit(shardId, (host, nowMs) -> {
-            if (host.leaderEpoch() == leaderEpoch) {
-                result.complete(LogHistory.of(shardId, host.log()));
-            } else {
-                fail(result, shardId, "is offline or changing its leader");
-            }
-        });
-        if (!submitted) {
-            fail(result, shardId, "is offline or overloaded");
-        }
-        return result;
+        return onLeader(shards, shardId, leaderEpoch, host -> completedFuture(LogHistory.of(shardId, host.log())));
     }
 
     /** Pauses the archive, and waits until {@link #take} would succeed. Does not hold commits. */
     public static CompletableFuture<Void> prepare(Shards shards, int shardId, int leaderEpoch) {
         shards.open().submitControl(shardId, (host, nowMs) -> host.archive().pause(nowMs));
-        return whenReady(shards, shardId, leaderEpoch, CATALOG_RETRIES, (host, result) -> result.complete(null));
+        return whenReady(shards, shardId, leaderEpoch, CATALOG_RETRIES, host -> completedFuture(null));
     }
 
     /** Takes the snapshot, and holds commits for at most {@code leaseMs}. */
     public static CompletableFuture<ShardCut> take(Shards shards, int shardId, int leaderEpoch, long leaseMs) {
-        return whenReady(shards, shardId, leaderEpoch, 0, (host, result) -> {
+        return whenReady(shards, shardId, leaderEpoch, 0, host -> {
             host.archive().resume();
             if (!host.replica().holdCommits()) {
-                fail(result, shardId, "is being cut for another restore point");
-                return;
+                return failed(shardId, "is being cut for another restore point");
             }
             ShardCut cut = new ShardCut(host);
-            after(shards, leaseMs, cut::expire);
-            result.complete(cut);
+            shards.runtime().delayed(leaseMs, TimeUnit.MILLISECONDS).execute(cut::expire);
+            return completedFuture(cut);
         });
     }
 
@@ -74,40 +69,29 @@ public final class ShardCut implements AutoCloseable {
             int shardId,
             int leaderEpoch,
             int retries,
-            BiConsumer<ShardHost, CompletableFuture<T>> action) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        submit(shards, shardId, leaderEpoch, retries, action, result);
-        return result;
-    }
-
-    private static <T> void submit(
-            Shards shards,
-            int shardId,
-            int leaderEpoch,
-            int retries,
-            BiConsumer<ShardHost, CompletableFuture<T>> action,
-            CompletableFuture<T> result) {
-        boolean submitted = shards.open().submit(shardId, (host, nowMs) -> {
-            if (host.leaderEpoch() != leaderEpoch) {
-                fail(result, shardId, "is offline or changing its leader");
-            } else if (host.archive().isCurrent()) {
-                action.accept(host, result);
-            } else if (retries > 0) {
-                after(
-                        shards,
-                        CATALOG_RETRY_MS,
-                        () -> submit(shards, shardId, leaderEpoch, retries - 1, action, result));
-            } else {
-                fail(result, shardId, "has not applied the latest catalog of its archive");
+            Function<ShardHost, CompletableFuture<T>> action) {
+        return onLeader(shards, shardId, leaderEpoch, host -> {
+            if (host.archive().isCurrent()) {
+                return action.apply(host);
             }
+            if (retries == 0) {
+                return failed(shardId, "has not applied the latest catalog of its archive");
+            }
+            Executor later = shards.runtime().delayed(CATALOG_RETRY_MS, TimeUnit.MILLISECONDS);
+            return completedFuture(retries - 1)
+                    .thenComposeAsync(left -> whenReady(shards, shardId, leaderEpoch, left, action), later);
         });
-        if (!submitted) {
-            fail(result, shardId, "is offline or overloaded");
-        }
     }
 
-    private static void after(Shards shards, long delayMs, Runnable task) {
-        shards.runtime().delayed(delayMs, TimeUnit.MILLISECONDS).execute(task);
+    private static <T> CompletableFuture<T> onLeader(
+            Shards shards, int shardId, int leaderEpoch, Function<ShardHost, CompletableFuture<T>> action) {
+        Function<ShardHost, CompletableFuture<T>> ifLeading = host -> host.leaderEpoch() == leaderEpoch
+                ? action.apply(host)
+                : failed(shardId, "is offline or changing its leader");
+        return shards.open()
+                .<Optional<CompletableFuture<T>>>query(
+                        shardId, Delivery.QUEUED, Optional.empty(), ifLeading.andThen(Optional::of))
+                .thenCompose(result -> result.orElseGet(() -> failed(shardId, UNAVAILABLE)));
     }
 
     public int shardId() {
@@ -124,31 +108,22 @@ public final class ShardCut implements AutoCloseable {
 
     /** Resumes commits, and completes once the snapshot is committed. Fails if the hold has not lasted until now. */
     public CompletableFuture<Void> release() {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        ShardMessage message = nowMs -> {
-            if (!host.run((same, atMs) -> release(result), nowMs)) {
-                fail(result, shardId(), "is offline");
-            }
-        };
-        if (!host.thread().submit(message)) {
-            fail(result, shardId(), "is overloaded");
-        }
-        return result;
+        CompletableFuture<Optional<String>> problem = new CompletableFuture<>();
+        new ShardCall<>(Optional.of(UNAVAILABLE), problem::complete)
+                .submit(host, Delivery.QUEUED, (same, respond, nowMs) -> release(respond));
+        return problem.thenCompose(found -> found.isEmpty() ? completedFuture(null) : failed(shardId(), found.get()));
     }
 
-    private void release(CompletableFuture<Void> result) {
+    private void release(Consumer<Optional<String>> problem) {
         if (!endHold()) {
-            fail(result, shardId(), "resumed commits before all brokers had responded");
+            problem.accept(Optional.of("resumed commits before all brokers had responded"));
         } else if (host.leaderEpoch() != leaderEpoch) {
-            fail(result, shardId(), "changed its leader");
+            problem.accept(Optional.of("changed its leader"));
         } else {
-            host.whenCommitted(snapshot.endLsn(), error -> {
-                if (error == Errors.NONE) {
-                    result.complete(null);
-                } else {
-                    fail(result, shardId(), "could not commit: " + error);
-                }
-            });
+            host.whenCommitted(
+                    snapshot.endLsn(),
+                    error -> problem.accept(
+                            error == Errors.NONE ? Optional.empty() : Optional.of("could not commit: " + error)));
         }
     }
 
@@ -168,8 +143,8 @@ public final class ShardCut implements AutoCloseable {
         return true;
     }
 
-    private static void fail(CompletableFuture<?> result, int shardId, String problem) {
-        result.completeExceptionally(new IOException("shard " + shardId + " " + problem));
+    private static <T> CompletableFuture<T> failed(int shardId, String problem) {
+        return CompletableFuture.failedFuture(new IOException("shard " + shardId + " " + problem));
     }
 
     /** Resumes commits and unpins the files. Blocks while the snapshot is being read. */

@@ -22,6 +22,7 @@ import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -95,6 +96,9 @@ final class ShardHost {
     private final ShardThread thread;
     private final Context context;
 
+    /** The calls that did not respond immediately. */
+    private final ArrayDeque<ShardCall<?>> calls = new ArrayDeque<>(0);
+
     /** Maintenance starts with the first assignment, so that it does not slow down the recovery of other shards. */
     private boolean assigned;
 
@@ -162,6 +166,17 @@ final class ShardHost {
         } catch (RuntimeException e) {
             onException(e);
             return false;
+        }
+    }
+
+    /** Fails a call if this shard goes offline or is closed before the call has responded. */
+    void track(ShardCall<?> call) {
+        calls.add(call);
+    }
+
+    private void failCalls() {
+        while (!calls.isEmpty()) {
+            calls.remove().fail();
         }
     }
 
@@ -651,8 +666,10 @@ final class ShardHost {
         inSync.withdraw(nowMs);
         deletions.tick();
         if (offline) {
+            failCalls(); // Not in goOffline, so that a failing step can report its own error first.
             awaitsRebuild = (defective || log.stateIsCorrupt() || log.failedOnStore()) && !withdrawal.isPending();
         } else {
+            calls.removeIf(ShardCall::isDone);
             replica.tick(nowMs);
             sweep.tick(nowMs);
             inSync.propose(nowMs);
@@ -704,6 +721,7 @@ final class ShardHost {
         if (!offline) {
             failWrites(Errors.NOT_LEADER_OR_FOLLOWER);
         }
+        failCalls();
         openTransactions.clear();
         log.close();
     }

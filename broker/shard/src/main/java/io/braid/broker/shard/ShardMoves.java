@@ -78,7 +78,7 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
     }
 
     /** Handles a request from the leader of another shard. */
-    public void handle(MoveRequest request, Consumer<MoveResponse> respond, long nowMs) {
+    void handle(MoveRequest request, Consumer<MoveResponse> respond, long nowMs) {
         if (host.offline()) {
             respond.accept(new MoveResponse(Errors.KAFKA_STORAGE_ERROR));
         }

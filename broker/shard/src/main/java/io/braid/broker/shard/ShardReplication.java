@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
@@ -83,21 +84,18 @@ public final class ShardReplication {
 
     /** Describes the shard's log if it is usable and the ISR is empty. Any thread. */
     public CompletableFuture<Optional<ReplicaLog>> describeLog(int shardId) {
-        return shards.query(
-                shardId,
-                (host, nowMs) -> host.following()
-                        .describeLog()
-                        .map(log ->
-                                log.epochs().isEmpty() && assigned.lacksDirectoryOf(shardId) ? log.asMissing() : log),
-                Optional.empty());
+        return shards.query(shardId, Delivery.QUEUED, Optional.empty(), host -> host.following()
+                .describeLog()
+                .map(log -> log.epochs().isEmpty() && assigned.lacksDirectoryOf(shardId) ? log.asMissing() : log));
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */
     public void position(int shardId, Consumer<FollowerPosition> position) {
-        shards.submit(
+        shards.call(
                 shardId,
-                (host, nowMs) -> position.accept(host.following().position()),
-                () -> position.accept(FollowerPosition.failed(shardId, Errors.NOT_LEADER_OR_FOLLOWER)));
+                FollowerPosition.failed(shardId, Errors.NOT_LEADER_OR_FOLLOWER),
+                position,
+                (host, respond, nowMs) -> respond.accept(host.following().position()));
     }
 
     /**
@@ -129,16 +127,14 @@ public final class ShardReplication {
      * @param unavailable runs instead if this broker does not lead the shard
      */
     public void withLeadersLog(int shardId, Consumer<SharedLog> source, Runnable unavailable) {
-        shards.submit(
-                shardId,
-                (host, nowMs) -> {
-                    if (host.leaderEpoch() < 0) {
-                        unavailable.run();
-                    } else {
-                        source.accept(host.log());
-                    }
-                },
-                unavailable);
+        shards.call(shardId, unavailable, Runnable::run, (host, respond, nowMs) -> {
+            if (host.leaderEpoch() < 0) {
+                respond.accept(unavailable);
+            } else {
+                source.accept(host.log());
+                respond.accept(() -> {});
+            }
+        });
     }
 
     /**

@@ -4,6 +4,7 @@ import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionalShards;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -27,36 +28,40 @@ public final class ShardTransactions implements TransactionalShards {
 
     @Override
     public void end(int shardId, int leaderEpoch, TransactionEnd end, Consumer<Errors> response) {
-        if (!open.submit(
+        open.call(
                 shardId,
-                (host, nowMs) -> host.afterLoading(
+                Errors.NOT_LEADER_OR_FOLLOWER,
+                response,
+                (host, respond, nowMs) -> host.afterLoading(
                         rows -> host.transactions().addRows(rows, end.producerId()),
-                        laterMs -> host.transactions().end(leaderEpoch, end, minInSyncReplicas, laterMs, response),
-                        nowMs))) {
-            response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
-        }
+                        laterMs -> host.transactions().end(leaderEpoch, end, minInSyncReplicas, laterMs, respond),
+                        nowMs));
     }
 
     @Override
     public void endIn(int shardId, List<OpenPartition> partitions, TransactionEnd end, Consumer<Errors> response) {
-        if (!open.submit(
+        open.call(
                 shardId,
-                (host, nowMs) -> host.afterLoading(
+                Errors.NOT_LEADER_OR_FOLLOWER,
+                response,
+                (host, respond, nowMs) -> host.afterLoading(
                         rows -> partitions.forEach(one -> rows.add(
                                 one.topicId().getMostSignificantBits(),
                                 one.topicId().getLeastSignificantBits(),
                                 one.partition(),
                                 end.producerId())),
-                        laterMs -> host.transactions().endIn(partitions, end, minInSyncReplicas, laterMs, response),
-                        nowMs))) {
-            response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
-        }
+                        laterMs -> host.transactions().endIn(partitions, end, minInSyncReplicas, laterMs, respond),
+                        nowMs));
     }
 
     @Override
     public void open(int shardId, long producerId, BiConsumer<Errors, List<OpenPartition>> response) {
-        if (!open.submit(shardId, (host, nowMs) -> host.transactions().open(producerId, response))) {
-            response.accept(Errors.NOT_LEADER_OR_FOLLOWER, List.of());
-        }
+        Consumer<Optional<List<OpenPartition>>> report = found -> response.accept(
+                found.isPresent() ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER, found.orElse(List.of()));
+        open.call(
+                shardId,
+                Optional.empty(),
+                report,
+                (host, respond, nowMs) -> respond.accept(host.transactions().open(producerId)));
     }
 }

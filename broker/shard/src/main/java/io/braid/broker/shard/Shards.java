@@ -1,7 +1,11 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.handler.Futures;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.peer.DeletionOwner;
+import io.braid.broker.peer.MoveRequest;
+import io.braid.broker.peer.MoveResponse;
+import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
@@ -33,10 +37,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.function.LongBinaryOperator;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.ObjLongConsumer;
@@ -49,7 +53,8 @@ import org.apache.kafka.common.protocol.Errors;
  * The shards of this broker. This is the entry point for request handlers and for the code that opens, maintains and
  * closes the shards. Replication uses a separate interface, {@link #replication}.
  *
- * <p>Handlers submit work from any thread, and it runs on the thread of its shard. One thread at a time applies the
+ * <p>Handlers submit work from any thread, and it runs on the thread of its shard. Every future that this class returns
+ * completes, even if the shard is <em>unavailable</em>; see {@link ShardCall}. One thread at a time applies the
  * metadata image ({@link #apply}), which opens logs, assigns leadership to hosts and removes deleted topics.
  */
 public final class Shards implements ShardAccess, AutoCloseable {
@@ -163,9 +168,17 @@ public final class Shards implements ShardAccess, AutoCloseable {
         rebuilds.poll();
     }
 
-    /** Runs a step on a shard's moves. Returns false if the shard is not on this broker or its queue is full. Any thread. */
-    public boolean moves(int shardId, ObjLongConsumer<ShardMoves> step) {
-        return open.submit(shardId, (host, nowMs) -> step.accept(host.moves(), nowMs));
+    /** Runs a step on a shard's moves, unless the shard is not on this broker or its queue is full. Any thread. */
+    public void moves(int shardId, ObjLongConsumer<ShardMoves> step) {
+        open.submit(shardId, (host, nowMs) -> step.accept(host.moves(), nowMs));
+    }
+
+    /** Handles a move's request from the leader of another shard. Any thread. */
+    public CompletableFuture<MoveResponse> serve(MoveRequest request) {
+        return open.call(
+                request.location().shardId(),
+                new MoveResponse(Errors.NOT_LEADER_OR_FOLLOWER),
+                (host, respond, nowMs) -> host.moves().handle(request, respond, nowMs));
     }
 
     /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
@@ -209,14 +222,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         });
     }
 
-    /**
-     * Requests a compaction scan of a shard; see {@link SharedLog#compactionScan}. Returns false if the shard is not on
-     * this broker. Any thread.
-     *
-     * @param response called once, on the shard thread
-     */
-    public boolean compactionScan(int shardId, Consumer<Optional<CompactionScan>> response) {
-        return open.submit(shardId, (host, nowMs) -> response.accept(host.compactionScan()));
+    /** See {@link SharedLog#compactionScan}. The result is also empty if the shard is unavailable. Any thread. */
+    public CompletableFuture<Optional<CompactionScan>> compactionScan(int shardId) {
+        return open.query(shardId, Delivery.QUEUED, Optional.empty(), ShardHost::compactionScan);
     }
 
     /** Selects the topics that have a key index. Call this before the shards serve reads. */
@@ -234,21 +242,13 @@ public final class Shards implements ShardAccess, AutoCloseable {
      * the shard is absent or offline, or its queue is full. Any thread.
      */
     public CompletableFuture<Optional<KeySnapshot>> keySnapshot(int shardId, boolean forMaintenance) {
-        CompletableFuture<Optional<KeySnapshot>> response = new CompletableFuture<>();
-        ShardHost host = open.find(shardId);
-        Runnable take = () -> {
-            if (!host.offline()) {
-                host.run(
-                        (same, nowMs) ->
-                                response.complete(Optional.of(host.reads().keys(forMaintenance))),
-                        0);
-            }
-            response.complete(Optional.empty());
-        };
-        if (host == null || !(host.thread().runHere(take) || host.thread().submit(nowMs -> take.run()))) {
-            response.complete(Optional.empty());
-        }
-        return response;
+        return open.query(
+                shardId,
+                Delivery.INLINE,
+                Optional.empty(),
+                host -> host.offline()
+                        ? Optional.empty()
+                        : Optional.of(host.reads().keys(forMaintenance)));
     }
 
     /** Passes the result of a compaction to its shard. Any thread. */
@@ -265,23 +265,8 @@ public final class Shards implements ShardAccess, AutoCloseable {
      * Any thread.
      */
     public CompletableFuture<long[]> ends(int shardId, List<Uuid> topics) {
-        CompletableFuture<long[]> response = new CompletableFuture<>();
-        Runnable unavailable = () -> response.complete(new long[0]);
-        OpenShards.HostAction respond = (host, nowMs) -> response.complete(topics.stream()
-                .mapToLong(topic -> ClosedTopics.ends(host.log().partitions(), topic))
-                .toArray());
-        open.submit(
-                shardId,
-                (host, nowMs) -> host.afterLoading(
-                        rows -> topics.forEach(rows::addUntilRecords),
-                        laterMs -> {
-                            if (host.offline() || !host.run(respond, laterMs)) {
-                                unavailable.run();
-                            }
-                        },
-                        nowMs),
-                unavailable);
-        return response;
+        return open.call(
+                shardId, new long[0], (host, respond, nowMs) -> host.closed().ends(topics, respond, nowMs));
     }
 
     /**
@@ -295,13 +280,18 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public CompletableFuture<Integer> closeEmpty(
             int shardId, Uuid topic, DeletionOwner decider, LongPredicate due, Supplier<ClusterImage> image) {
-        return open.query(shardId, (host, nowMs) -> host.closed().close(topic, decider, due, image, nowMs), -1);
+        return open.call(
+                shardId,
+                -1,
+                (host, respond, nowMs) -> respond.accept(host.closed().close(topic, decider, due, image, nowMs)));
     }
 
-    /** Undoes a {@link #closeEmpty} by the same owner. Returns false if the shard's queue is full. Any thread. */
-    public boolean reopen(int shardId, Uuid topic, DeletionOwner decider) {
-        return open.find(shardId) == null
-                || open.submit(shardId, (host, nowMs) -> host.closed().open(topic, decider, nowMs));
+    /** Undoes a {@link #closeEmpty} by the same owner. The result is false if the caller must retry. Any thread. */
+    public CompletableFuture<Boolean> reopen(int shardId, Uuid topic, DeletionOwner decider) {
+        return open.call(shardId, !open.contains(shardId), (host, respond, nowMs) -> {
+            host.closed().open(topic, decider, nowMs);
+            respond.accept(true);
+        });
     }
 
     /**
@@ -309,18 +299,15 @@ public final class Shards implements ShardAccess, AutoCloseable {
      * called periodically until none is.
      */
     public CompletableFuture<Boolean> sweepClosed(ClusterImage image) {
-        List<CompletableFuture<Boolean>> left = new ArrayList<>();
-        for (int id : ids()) {
-            left.add(open.query(
-                    id,
-                    (host, nowMs) -> {
-                        host.closed().sweep(image, nowMs);
-                        return !host.closed().isEmpty();
-                    },
-                    true));
-        }
-        return CompletableFuture.allOf(left.toArray(CompletableFuture[]::new))
-                .thenApply(done -> left.stream().anyMatch(CompletableFuture::join));
+        ShardCall.Work<Boolean> sweep = (host, respond, nowMs) -> {
+            host.closed().sweep(image, nowMs);
+            respond.accept(!host.closed().isEmpty());
+        };
+        return inEachShard(id -> open.call(id, true, sweep)).thenApply(left -> left.contains(true));
+    }
+
+    private <T> CompletableFuture<List<T>> inEachShard(Function<Integer, CompletableFuture<T>> call) {
+        return Futures.all(ids().stream().map(call).toList());
     }
 
     /** Returns whether this broker accepts writes for the shard in that leader epoch. Any thread. */
@@ -406,31 +393,19 @@ public final class Shards implements ShardAccess, AutoCloseable {
      */
     public CompletableFuture<List<Integer>> quiesce(List<Integer> shardIds, long maxWaitMs) {
         Queue<Integer> quiet = new ConcurrentLinkedQueue<>();
-        CompletableFuture<?>[] all = shardIds.stream()
-                .map(id -> {
-                    CompletableFuture<Boolean> one = new CompletableFuture<>();
-                    if (!open.submit(
-                            id, (host, nowMs) -> host.appends().quiesce(MAX_QUIESCE_MS, one::complete, nowMs))) {
-                        one.complete(false);
-                    }
-                    return one.thenAccept(committed -> {
-                        if (committed) {
-                            quiet.add(id);
-                        }
-                    });
-                })
-                .toArray(CompletableFuture<?>[]::new);
-        return runtime.completeOnTimeout(CompletableFuture.allOf(all), null, maxWaitMs)
-                .thenApply(done -> List.copyOf(quiet));
+        ShardCall.Work<Boolean> pause =
+                (host, respond, nowMs) -> host.appends().quiesce(MAX_QUIESCE_MS, respond, nowMs);
+        List<CompletableFuture<Boolean>> all = shardIds.stream()
+                .map(id -> open.call(id, false, pause).thenApply(committed -> committed && quiet.add(id)))
+                .toList();
+        return runtime.completeOnTimeout(Futures.all(all), null, maxWaitMs).thenApply(done -> List.copyOf(quiet));
     }
 
     /** Returns whether the followers confirm, within the given time, that this broker still leads a shard. Any thread. */
     public CompletableFuture<Boolean> confirmLeader(int shardId, long maxWaitMs) {
-        CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-        return open.submit(shardId, (host, nowMs) -> host.appends()
-                        .confirmLeader(nowMs + maxWaitMs, confirmed::complete, nowMs))
-                ? runtime.completeOnTimeout(confirmed, false, maxWaitMs)
-                : CompletableFuture.completedFuture(false);
+        ShardCall.Work<Boolean> confirm =
+                (host, respond, nowMs) -> host.appends().confirmLeader(nowMs + maxWaitMs, respond, nowMs);
+        return runtime.completeOnTimeout(open.call(shardId, false, confirm), false, maxWaitMs);
     }
 
     /**
@@ -531,15 +506,20 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Moves a partition's log start offset; -1 means the high watermark. Any thread. */
     public void moveLogStart(int shardId, Uuid topicId, int partition, long newLogStart, LogStartCallback response) {
-        open.submit(
+        record Result(Errors error, long logStart) {}
+        open.call(
                 shardId,
-                (host, nowMs) -> host.deletions().moveLogStart(topicId, partition, newLogStart, nowMs, response),
-                () -> response.onComplete(Errors.NOT_LEADER_OR_FOLLOWER, -1));
+                new Result(Errors.NOT_LEADER_OR_FOLLOWER, -1),
+                result -> response.onComplete(result.error(), result.logStart()),
+                (host, respond, nowMs) -> {
+                    LogStartCallback moved = (error, logStart) -> respond.accept(new Result(error, logStart));
+                    host.deletions().moveLogStart(topicId, partition, newLogStart, nowMs, moved);
+                });
     }
 
-    /** Reads the shard's log on its thread. Returns false if the shard is not on this broker. Any thread. */
-    public boolean inspect(int shardId, Consumer<SharedLog> inspection) {
-        return open.submit(shardId, (host, nowMs) -> inspection.accept(host.log()));
+    /** Reads the shard's log on its thread. The result is empty if the shard is unavailable. Any thread. */
+    public <T> CompletableFuture<Optional<T>> inspect(int shardId, Function<SharedLog, T> read) {
+        return open.query(shardId, Delivery.QUEUED, Optional.empty(), host -> Optional.of(read.apply(host.log())));
     }
 
     /**
@@ -549,6 +529,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     public boolean run(int shardId, LongConsumer task) {
         return open.submit(shardId, (host, nowMs) -> task.accept(nowMs));
     }
+
     /**
      * Runs a coordinator's short task and its small append on the calling thread, if the shard thread is idle. Any thread.
      *
@@ -580,13 +561,8 @@ public final class Shards implements ShardAccess, AutoCloseable {
      * completes on a shard thread or immediately.
      */
     public CompletableFuture<List<ShardStatus>> statuses() {
-        List<CompletableFuture<Optional<ShardStatus>>> requested = new ArrayList<>();
-        for (int id : ids()) {
-            requested.add(status(id));
-        }
-        return CompletableFuture.allOf(requested.toArray(CompletableFuture[]::new))
-                .thenApply(done ->
-                        requested.stream().flatMap(one -> one.join().stream()).toList());
+        return inEachShard(this::status)
+                .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
     }
 
     /** Waits if the shard's queue is full. Concurrent callers share one message, because control messages have no limit. */
@@ -596,17 +572,14 @@ public final class Shards implements ShardAccess, AutoCloseable {
         if (pending != null) {
             return pending;
         }
-        ShardHost host = open.find(shardId);
-        boolean submitted = host != null
-                && host.thread().submitControl(nowMs -> {
-                    pendingStatuses.remove(shardId);
-                    host.run((same, sameMs) -> result.complete(Optional.of(host.status())), nowMs);
-                    result.complete(Optional.empty());
-                });
-        if (!submitted) {
+        ShardCall<Optional<ShardStatus>> call = new ShardCall<>(Optional.empty(), status -> {
             pendingStatuses.remove(shardId);
-            result.complete(Optional.empty());
-        }
+            result.complete(status);
+        });
+        call.submit(
+                open.find(shardId),
+                Delivery.CONTROL,
+                (host, respond, nowMs) -> respond.accept(Optional.of(host.status())));
         return result;
     }
 
@@ -630,30 +603,13 @@ public final class Shards implements ShardAccess, AutoCloseable {
         open.drain();
     }
 
-    /** Applies {@code sum} to every open log on its shard thread and passes the total to {@code done}. Any thread. */
-    public void total(ToLongFunction<SharedLog> sum, LongConsumer done) {
-        fold(sum, Long::sum, done);
-    }
-
     /**
-     * Applies {@code value} to every open log on its shard thread, folds the results starting from 0, and passes the
-     * result to {@code done}. A full queue only delays the result, so a periodic caller must wait for it. Any thread.
+     * Applies {@code value} to every open log on its shard thread, and folds the results starting from 0. A full queue
+     * only delays the result, so a periodic caller must wait for it. Any thread.
      */
-    public void fold(ToLongFunction<SharedLog> value, LongBinaryOperator fold, LongConsumer done) {
-        List<ShardHost> all = open.all();
-        var left = new java.util.concurrent.atomic.AtomicInteger(all.size());
-        var total = new java.util.concurrent.atomic.AtomicLong();
-        if (all.isEmpty()) {
-            done.accept(0);
-        }
-        for (ShardHost host : all) {
-            host.thread().submitControl(nowMs -> {
-                host.run((same, atMs) -> total.accumulateAndGet(value.applyAsLong(host.log()), fold), nowMs);
-                if (left.decrementAndGet() == 0) {
-                    done.accept(total.get());
-                }
-            });
-        }
+    public CompletableFuture<Long> fold(ToLongFunction<SharedLog> value, BinaryOperator<Long> fold) {
+        return inEachShard(id -> open.query(id, Delivery.CONTROL, 0L, host -> value.applyAsLong(host.log())))
+                .thenApply(all -> all.stream().reduce(0L, fold));
     }
 
     /** Takes snapshots of partitions on the shard thread. */

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.agrona.collections.IntArrayList;
@@ -276,11 +275,10 @@ final class TransactionParticipant implements AppendStage, ProducerJoins.Outcome
         return Errors.NONE;
     }
 
-    /** Implements {@link io.braid.broker.transaction.TransactionalShards#open}. */
-    void open(long producerId, BiConsumer<Errors, List<OpenPartition>> response) {
+    /** Returns the partitions in which a producer has an open transaction, or empty unless this broker leads. */
+    Optional<List<OpenPartition>> open(long producerId) {
         if (host.leaderEpoch() < 0) {
-            response.accept(Errors.NOT_LEADER_OR_FOLLOWER, List.of());
-            return;
+            return Optional.empty();
         }
         List<OpenPartition> open = new ArrayList<>();
         log.transactions().forEachOf(producerId, row -> {
@@ -290,6 +288,6 @@ final class TransactionParticipant implements AppendStage, ProducerJoins.Outcome
                 open.add(new OpenPartition(topic, log.partitions().partition(row)));
             }
         });
-        response.accept(Errors.NONE, open);
+        return Optional.of(open);
     }
 }

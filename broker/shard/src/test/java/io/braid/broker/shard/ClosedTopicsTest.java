@@ -83,10 +83,10 @@ class ClosedTopicsTest {
 
         assertThat(close(brokers.leader, decider(), ends -> ends == 1)).isEqualTo(shard().leaderEpoch());
         assertThat(write()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(4));
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(4)).join();
         assertThat(write()).as("an earlier attempt").isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(sweep()).isTrue();
-        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider());
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider()).join();
         assertThat(write()).isEqualTo(Errors.NONE);
         assertThat(close(brokers.leader, decider(), ClosedTopicsTest::forLong))
                 .as("not empty")
@@ -124,7 +124,7 @@ class ClosedTopicsTest {
 
     @Test
     void lateRequestDoesNotCloseTheTopic() throws Exception {
-        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(5));
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(5)).join();
         assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
         assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
     }
@@ -133,7 +133,7 @@ class ClosedTopicsTest {
     void lateAttemptCannotReopenATopicThatALaterAttemptClosed() throws Exception {
         assertThat(close(brokers.leader, decider(6), ClosedTopicsTest::forLong)).isNotNegative();
         assertThat(close(brokers.leader, decider(5), ClosedTopicsTest::forLong)).isEqualTo(-1);
-        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(5));
+        brokers.leader.reopen(brokers.shard, TestBatches.TOPIC, decider(5)).join();
         assertThat(write()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }
 

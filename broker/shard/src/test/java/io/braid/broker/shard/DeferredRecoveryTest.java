@@ -151,11 +151,10 @@ class DeferredRecoveryTest {
     @Test
     void installedSnapshotIsOpenedAfterTheOutage() throws Exception {
         restartFollower();
-        CompletableFuture<LogSnapshot> taken = new CompletableFuture<>();
-        brokers.follower.inspect(brokers.shard, log -> taken.complete(log.snapshot()));
+        var taken = brokers.follower.inspect(brokers.shard, log -> log.snapshot());
         int epoch = shard().leaderEpoch();
         ShardReplication replication = brokers.follower.replication();
-        try (LogSnapshot snapshot = taken.get();
+        try (LogSnapshot snapshot = taken.get().orElseThrow();
                 SnapshotInstall install = replication.beginInstall(brokers.shard, snapshot.manifest())) {
             while (install.next().isPresent()) {
                 SnapshotFile file = install.next().get();

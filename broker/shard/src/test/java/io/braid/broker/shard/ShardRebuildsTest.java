@@ -119,12 +119,14 @@ class ShardRebuildsTest {
         brokers.apply();
         assertThat(write(TestBatches.sequenced(300, 1, 1, 0)).baseOffset()).isEqualTo(1);
 
-        brokers.leader.inspect(brokers.shard, log -> {
+        var inspected = brokers.leader.inspect(brokers.shard, log -> {
             Uuid id = TestBatches.TOPIC;
             int row = log.partitions().find(id.getMostSignificantBits(), id.getLeastSignificantBits(), 300);
             log.partitions().setNextOffset(row, 77);
             Invariants.check(false, "planted");
+            return row;
         });
+        assertThat(inspected.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS)).isEmpty();
         awaitRecovery(1);
         assertThat(write(TestBatches.sequenced(300, 2, 1, 0)).baseOffset()).isEqualTo(2);
 

@@ -285,8 +285,8 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     int partitions(Shards of) throws Exception {
-        CompletableFuture<Integer> size = new CompletableFuture<>();
-        of.inspect(shard, log -> size.complete(log.partitions().size()));
-        return size.get(TIMEOUT_S, TimeUnit.SECONDS);
+        return of.inspect(shard, log -> log.partitions().size())
+                .get(TIMEOUT_S, TimeUnit.SECONDS)
+                .orElseThrow();
     }
 }

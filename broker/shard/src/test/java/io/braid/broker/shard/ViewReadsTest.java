@@ -213,10 +213,9 @@ class ViewReadsTest {
 
     private void awaitEvicted() {
         TwoBrokers.WAIT.until(() -> {
-            CompletableFuture<Integer> rows = new CompletableFuture<>();
-            brokers.leader.inspect(
-                    brokers.shard, log -> rows.complete(log.partitions().cachedRows()));
-            return rows.get() == 0;
+            var rows = brokers.leader.inspect(
+                    brokers.shard, log -> log.partitions().cachedRows());
+            return rows.get().orElseThrow() == 0;
         });
     }
 

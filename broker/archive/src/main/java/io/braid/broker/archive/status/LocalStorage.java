@@ -86,8 +86,7 @@ public record LocalStorage(
     }
 
     private CompletableFuture<Optional<Replica>> query(int shardId, StorageAction action) {
-        CompletableFuture<Optional<Replica>> result = new CompletableFuture<>();
-        boolean submitted = shards.inspect(shardId, log -> {
+        CompletableFuture<Optional<Replica>> result = shards.inspect(shardId, log -> {
             LogArchive archive = log.archive();
             switch (action) {
                 case NONE, UNKNOWN -> {}
@@ -97,15 +96,14 @@ public record LocalStorage(
                 case VERIFY -> archive.checkNow(true);
                 case DISCARD -> archive.discardStranded();
             }
-            result.complete(Optional.of(new Replica(
+            return new Replica(
                     describe(shardId, log, metadata.runtime().steadyMs()),
                     archive.damage(),
                     archive.isChecking(),
-                    archive.pinnedUntilMs())));
+                    archive.pinnedUntilMs());
         });
         return metadata.runtime()
-                .completeOnTimeout(
-                        result, Optional.empty(), TimeUnit.SECONDS.toMillis(submitted ? SHARD_TIMEOUT_S : 0));
+                .completeOnTimeout(result, Optional.empty(), TimeUnit.SECONDS.toMillis(SHARD_TIMEOUT_S));
     }
 
     private ShardStorage describe(int shardId, SharedLog log, long nowMs) {
