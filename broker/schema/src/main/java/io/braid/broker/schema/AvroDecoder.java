@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -135,7 +134,7 @@ final class AvroDecoder {
         }
 
         private String string() throws IOException {
-            return new String(bytes(in.readLong()), StandardCharsets.UTF_8);
+            return StrictUtf8.decode(bytes(in.readLong()), "a string in the payload");
         }
 
         private byte[] bytes(long length) throws IOException {

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +24,6 @@ final class JsonCodec implements Codec {
     static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
-
-    private static final int REPLACEMENT_CHARACTER = 0xfffd;
 
     private final String text;
     private final CompiledJsonSchema compiled; // null after a failure
@@ -78,10 +75,7 @@ final class JsonCodec implements Codec {
         SchemaLimits.checkEncodedSize(payload.remaining());
         byte[] bytes = new byte[payload.remaining()];
         payload.get(payload.position(), bytes);
-        String json = new String(bytes, StandardCharsets.UTF_8);
-        if (json.indexOf(REPLACEMENT_CHARACTER) >= 0 && !Arrays.equals(bytes, json.getBytes(StandardCharsets.UTF_8))) {
-            throw new SchemaException("the payload is not valid UTF-8");
-        }
+        String json = StrictUtf8.decode(bytes, "the payload");
         budget.spend(bytes.length / 16);
         compiled().validate(JsonTrees.payload(json), budget);
     }
@@ -100,7 +94,7 @@ final class JsonCodec implements Codec {
 
     @Override
     public void write(Encoded data, JsonGenerator out) throws IOException {
-        copy(new String(data.payloadBytes(), StandardCharsets.UTF_8), out);
+        copy(StrictUtf8.decode(data.payloadBytes(), "the payload"), out);
     }
 
     /** Copies one JSON value, and keeps every digit of its numbers. */

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.DescriptorProtos;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.ExtensionRegistry;
@@ -33,7 +34,7 @@ final class ProtobufSize {
         this.types = types;
     }
 
-    /** Throws if the message is too large or too deep to parse. */
+    /** Throws if the message is too large or too deep to parse, or has a string that parsing would change. */
     void check(CodedInputStream in, Descriptor type) throws IOException {
         message(in, type, 1);
     }
@@ -76,6 +77,16 @@ final class ProtobufSize {
                 int outer = in.pushLimit(in.readRawVarint32());
                 message(in, field.getMessageType(), depth + 1);
                 in.popLimit(outer);
+            } else if (delimited
+                    && field != null
+                    && field.getType() == FieldDescriptor.Type.STRING
+                    && !isDescriptor(type)) {
+                int before = in.getTotalBytesRead();
+                // The parser replaces the invalid bytes of a proto2 string.
+                if (!in.readBytes().isValidUtf8()) {
+                    throw new SchemaException("field " + field.getName() + " is not valid UTF-8");
+                }
+                add(FIELD_BYTES + 2L * (in.getTotalBytesRead() - before));
             } else {
                 int before = in.getTotalBytesRead();
                 in.skipField(tag);
@@ -89,6 +100,11 @@ final class ProtobufSize {
         if (packedType != null) { // the JSON printer parses the content of an Any
             message(packed.newCodedInput(), packedType, depth + 1);
         }
+    }
+
+    /** Returns whether a message is part of a schema. Stored schemas must stay readable. */
+    private static boolean isDescriptor(Descriptor type) {
+        return type.getFile().equals(DescriptorProtos.getDescriptor());
     }
 
     private FieldDescriptor field(Descriptor type, int number) {
