@@ -51,6 +51,7 @@ import io.braid.broker.shard.StreamExpiry;
 import io.braid.broker.telemetry.ClientTelemetry;
 import io.braid.broker.telemetry.PushedMetrics;
 import io.braid.broker.tls.ClusterTls;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.protocol.Principal;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -124,7 +125,8 @@ record BrokerComponents(
         // Watches and background work, which end while the listeners can still send their responses.
         list.add(new AdminRole(node, coordinators, data.quotas(), moves));
         addBackups(node, resources, coordinators.groups(), list);
-        Mirroring mirroring = addMirroring(node, coordinators.groups(), queues, list);
+        Mirroring mirroring =
+                addMirroring(node, coordinators.groups(), queues, data.fetch().skipped(), list);
         addErasures(node, resources.archive(), erasures, mirroring, list);
         addMaintenance(node, list);
 
@@ -256,7 +258,8 @@ record BrokerComponents(
                 node.authorizer()));
     }
 
-    private static Mirroring addMirroring(BrokerContext node, GroupCoordinator groups, QueueRole queues, Lifecycle list)
+    private static Mirroring addMirroring(
+            BrokerContext node, GroupCoordinator groups, QueueRole queues, SkippedRecords skipped, Lifecycle list)
             throws IOException {
         PermittedLogins linkLogins = new EncryptedLogins(
                 PermittedLogins.inFiles(node.values().get(SaslKeys.LINK_LOGINS)),
@@ -273,7 +276,8 @@ record BrokerComponents(
                         node.peers(),
                         linkLogins,
                         node.pools().background()),
-                node.memory().bytes(MemoryShare.MIRROR_FETCHES)));
+                node.memory().bytes(MemoryShare.MIRROR_FETCHES),
+                skipped));
         list.add(new MirrorSampler(node.metadata(), mirroring, node.metrics().mirrors()));
         return mirroring;
     }

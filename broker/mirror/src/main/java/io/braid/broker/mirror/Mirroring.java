@@ -37,6 +37,7 @@ import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.topic.TopicDefaults;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
@@ -80,7 +81,7 @@ public final class Mirroring implements Component {
     private final Fetchers fetchers;
 
     /** @param fetchBytes the direct memory for the fetch responses of all links */
-    public Mirroring(Node node, long fetchBytes) {
+    public Mirroring(Node node, long fetchBytes, SkippedRecords skipped) {
         this.node = node;
         TopicSettingsCache settings =
                 new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id());
@@ -91,7 +92,8 @@ public final class Mirroring implements Component {
                 settings,
                 BraidChanges::open,
                 node.logins(),
-                FetchLimits.of(fetchBytes)));
+                FetchLimits.of(fetchBytes),
+                skipped));
         copyEnds = new CopyEnds(
                 node.id(), node.metadata(), new LedCopies(new MirrorShardAccess(node.shards())), node.peers());
         syncs = syncs(node, copyEnds, settings);

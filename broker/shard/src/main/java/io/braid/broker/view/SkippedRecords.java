@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts and logs the reads of views and scans that miss records. They get no error, because a client would then reset its
- * position in the entire shard, and also skip or repeat the records of all other partitions. Thread-safe.
+ * position in the entire shard, and also skip or repeat the records of all other partitions. Also counts the
+ * fetches of mirror links that may miss replaced records. Thread-safe.
  */
 public final class SkippedRecords {
     private static final Logger LOG = LoggerFactory.getLogger(SkippedRecords.class);
@@ -34,7 +35,10 @@ public final class SkippedRecords {
                 "make that consumer read the partition from offset 0"),
         UNVERIFIED(
                 "the broker could not check whether readers of a view or scan have missed records",
-                "check those readers for gaps");
+                "check those readers for gaps"),
+        UNVERIFIED_COPY(
+                "a mirror link could not check whether its source has replaced copied records",
+                "run braid mirror verify if the source has returned to a disk snapshot");
 
         public final String problem;
         public final String fix;

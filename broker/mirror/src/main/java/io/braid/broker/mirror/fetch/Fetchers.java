@@ -7,6 +7,7 @@ import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.mirror.source.SourceChanges;
 import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.broker.shard.MirrorShardAccess;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.network.LargeFrames;
@@ -34,7 +35,8 @@ public final class Fetchers implements AutoCloseable {
             TopicSettingsCache settings,
             SourceChanges.Factory feeds,
             PermittedLogins logins,
-            FetchLimits limits) {
+            FetchLimits limits,
+            SkippedRecords skipped) {
         NodeRuntime runtime() {
             return metadata.runtime();
         }

@@ -33,6 +33,12 @@ record LastBatch(int epoch, int crc, long timestampMs) {
         return crc != 0;
     }
 
+    /** Returns whether compaction has left enough of this batch to recognize it. Requires batches that do not contradict it. */
+    boolean survivesIn(ByteBuffer batches, long endOffset, boolean compacted) {
+        return BatchHeader.baseOffset(batches, 0) < endOffset
+                && (!compacted || BatchHeader.maxTimestamp(batches, 0) == timestampMs);
+    }
+
     /**
      * Returns whether the source's first batch at or after the copy's last offset proves that the logs differ.
      *

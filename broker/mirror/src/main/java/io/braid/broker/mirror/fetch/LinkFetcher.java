@@ -4,6 +4,7 @@ import io.braid.broker.link.MirrorActivity;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.peer.UnsettledCopiesRequest;
 import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.MirrorLink;
@@ -275,6 +276,14 @@ final class LinkFetcher {
         }
     }
 
+    private void reportUnconfirmed(ActivePartition partition) {
+        partition.core.takeUnconfirmedOffset().ifPresent(offset -> node.skipped()
+                .report(
+                        SkippedRecords.Cause.UNVERIFIED_COPY,
+                        "link=" + link.name() + " topic=" + partition.name.topic() + " partition="
+                                + partition.name.partition() + " offset=" + offset));
+    }
+
     void append(ActivePartition partition, PartitionCopy copy) {
         append(Map.of(partition, copy), 0, () -> {});
     }
@@ -282,6 +291,7 @@ final class LinkFetcher {
     /** Appends the changes from a response, and releases the response afterward, even if this fetcher has closed. */
     void append(Map<ActivePartition, PartitionCopy> copies, long bytes, Runnable release) {
         budget.onReceived(bytes, nowMs());
+        copies.keySet().forEach(this::reportUnconfirmed);
         then(local.append(copies, image.version()).thenRun(release), (nothing, failure) -> {
             boolean wasFull = !budget.hasMemory();
             budget.onReleased(bytes);

@@ -15,13 +15,20 @@ final class MissingMarker {
     /** An offset that the marker precedes, or -1. */
     private long bound;
 
+    /** Returns whether the source has ended a transaction that is open in the copy. */
+    static boolean isSuspected(CopyPosition copy, long sourceStart, long sourceStable) {
+        return copy.openTransactions() > 0
+                && copy.firstOpenOffset() >= sourceStart
+                && copy.firstOpenOffset() < sourceStable;
+    }
+
     /**
      * Compares the committed copy with the source's offsets. The last stable offset of a response can be newer than its
      * high watermark, so only a later high watermark bounds the marker.
      */
     boolean isCertain(CopyPosition copy, long sourceStart, long sourceStable, long sourceEnd, long nowMs) {
         long open = copy.firstOpenOffset();
-        if (copy.openTransactions() == 0 || open < sourceStart || open >= sourceStable) {
+        if (!isSuspected(copy, sourceStart, sourceStable)) {
             firstOffset = -1;
         } else if (open != firstOffset) {
             firstOffset = open;

@@ -10,6 +10,7 @@ import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -98,6 +99,10 @@ public final class PartitionFetcher {
      * reuses its epochs, so the last batch is compared before the copy grows.
      */
     private boolean unverified;
+    /** Whether the current leader has shown the last batch. */
+    private boolean confirmed;
+    /** The offset from which the copy has grown without that evidence, or -1. */
+    private long unconfirmedOffset = -1;
     /** Whether the copy has not caught up since it had no offsets. */
     private boolean firstCopy;
 
@@ -214,6 +219,7 @@ public final class PartitionFetcher {
             boolean checked = leader.checksEpochs() && leader.checksIds() && last.epoch() >= 0;
             comparing = !checked && canCompare();
             unverified = checked;
+            confirmed = false;
             sendsEpoch = leader.checksEpochs();
             mode = leader.mode();
             heard = false;
@@ -230,7 +236,8 @@ public final class PartitionFetcher {
     }
 
     private boolean canCompare() {
-        return last.known() && skipOffset == 0 && startOffset < endOffset;
+        // A source that has returned to a snapshot can have records at offsets that the copy has deleted.
+        return last.known() && skipOffset == 0 && (startOffset < endOffset || (heard && sourceStart < endOffset));
     }
 
     /** Reports that the step failed, for example because a connection was lost. */
@@ -276,6 +283,7 @@ public final class PartitionFetcher {
         if (defect == CopiedBatches.Defect.OVERLAP || (compares && contradicts(records, legacy))) {
             return stop(CopyFault.TRUNCATED);
         }
+        confirmed |= compares && last.survivesIn(records, endOffset, rules.compacted());
         comparing &= !compares;
         unverified &= !compares;
         onOffsets(fetched, batches.count() > 0 ? batches.endOffset() : -1);
@@ -391,6 +399,11 @@ public final class PartitionFetcher {
         } else if (mayLackTombstones(summary) && nowMs - clock.fetchedMs() > safeMs) {
             return stop(CopyFault.COMPACTED);
         }
+        // After retention, neither log has a record below this offset, so they cannot differ.
+        if (!confirmed && Math.max(startOffset, sourceStart) < endOffset && (last.known() || rules.compacted())) {
+            unconfirmedOffset = endOffset;
+        }
+        confirmed = true;
         copiedRecords += summary.records();
         last = summary.last();
         unverified = false;
@@ -415,6 +428,16 @@ public final class PartitionFetcher {
         boolean gapAtEnd = drained && rules.compacted() && !comparing && sourceEnd > fetchOffset();
         if (gapAtEnd && endOffset > startOffset && asOfMs - clock.fetchedMs() > rules.deleteRetentionMs()) {
             return stop(CopyFault.COMPACTED);
+        }
+        if (gapAtEnd && skipOffset == 0) {
+            if (clock.appendsInFlight() > 0) {
+                return Optional.empty(); // the open transactions are not final
+            }
+            if (MissingMarker.isSuspected(position, sourceStart, sourceStable)) {
+                // No batch follows, so the gap held the marker. The producer's next marker would decide this
+                // transaction.
+                return stop(CopyFault.MARKER_MISSING);
+            }
         }
         if (gapAtEnd || (skipOffset > 0 && skipOffset == sourceEnd)) {
             last = LastBatch.NONE;
@@ -577,6 +600,13 @@ public final class PartitionFetcher {
         long records = copiedRecords;
         copiedRecords = 0;
         return records;
+    }
+
+    /** Returns, once, the offset below which compaction has hidden whether the source still has the copied records. */
+    OptionalLong takeUnconfirmedOffset() {
+        long offset = unconfirmedOffset;
+        unconfirmedOffset = -1;
+        return offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset);
     }
 
     long lagRecords() {

@@ -117,6 +117,37 @@ class PartitionFetcherTest {
         assertThat(after.endOffset()).isEqualTo(end);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true, false", "0, false, true", "10, false, false"})
+    void copyIsUnconfirmedOnlyIfCompactionHasRemovedItsLastBatch(long sourceStart, boolean kept, boolean reported) {
+        connect(COMPACTED, NEW, stored(0));
+        ByteBuffer next = batch(5, "b", 10);
+
+        commit(fetcher.onFetched(new Fetched(10, Errors.NONE, 11, 11, sourceStart, false, next, List.of()), nowMs)
+                .or(() -> fetch(kept ? join(batch(5, "a", 8, 9), next) : next, 11)));
+
+        assertThat(fetcher.takeUnconfirmedOffset().isPresent()).isEqualTo(reported);
+        commit(fetch(batch(5, "b", 15), 16));
+        assertThat(fetcher.takeUnconfirmedOffset()).isEmpty();
+    }
+
+    @Test
+    void expiredCopyIsComparedIfTheSourceHasRecordsBelowItsEndAgain() {
+        connect(PLAIN, NEW, new CopyPosition(10, 10, 0, 10, stored(0).copy()));
+
+        assertThat(fetch(batch(5, "b", 10), 11)).isEmpty();
+
+        assertStops(fetch(batch(5, "b", 8, 9), 11), CopyFault.TRUNCATED);
+    }
+
+    @Test
+    void copyDoesNotPassARemovedMarkerAtTheEndOfTheSource() {
+        start(COMPACTED, NEW, stored(1));
+        assertThat(fetch(NO_RECORDS, 11)).isEmpty();
+
+        assertStops(fetcher.onQuiet(nowMs, true), CopyFault.MARKER_MISSING);
+    }
+
     @Test
     void partitionThatAFeedReportsIsComparedDespiteEqualEnds() {
         connect(PLAIN, BRAID, stored(0));
