@@ -18,6 +18,9 @@ import org.apache.kafka.common.Uuid;
  * @param offsets the offset in each partition, which is 0 for an omitted partition
  */
 public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
+    /** Up to this partition count, a position names every partition that can receive the key. */
+    public static final int NARROW_PARTITIONS = 32;
+
     private static final byte FORMAT = 1;
 
     public KeyPosition {

@@ -86,12 +86,16 @@ final class KeyMerge {
      * @param home the key's home partition, or -1 if the read cannot define a version
      * @param withoutHistory the last offset if the home has no history here
      * @param only the partition whose offsets to report, or null
+     * @param ends the positions in the partitions without a history
+     * @param overtakenElsewhere whether such a partition has lost unread records
      */
-    Result result(int home, long withoutHistory, PartitionRead only) throws IOException {
-        Map<Integer, Long> next = new TreeMap<>();
+    Result result(
+            int home, long withoutHistory, PartitionRead only, Map<Integer, Long> ends, boolean overtakenElsewhere)
+            throws IOException {
+        Map<Integer, Long> next = new TreeMap<>(ends);
         boolean more = false;
         boolean pending = false;
-        boolean overtaken = false;
+        boolean overtaken = overtakenElsewhere;
         boolean defined = home >= 0;
         long lastOffset = withoutHistory;
         long lastTimestampMs = -1;

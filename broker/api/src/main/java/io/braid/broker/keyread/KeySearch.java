@@ -1,6 +1,7 @@
 package io.braid.broker.keyread;
 
 import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the keys of one request, one after another, from the shards that this broker leads. Used by one thread at a time. */
@@ -82,6 +84,7 @@ final class KeySearch {
         while (discoveredKeys < keyCount) {
             findPartitions(keys.get(discoveredKeys));
             found.forEach(this::include);
+            watched().forEach(this::include);
             found.clear();
             discoveredKeys++;
             if (partitions.size() >= MAX_DISCOVERED || work.isExhausted()) {
@@ -117,6 +120,49 @@ final class KeySearch {
         }
     }
 
+    /**
+     * Returns the partitions that a position names even without the key, because a record could arrive and expire there
+     * before the next read. A position cannot name all partitions of a wide topic, so it has those that stock clients choose.
+     */
+    private List<Integer> watched() {
+        if (request.keys().size() != 1) {
+            return List.of();
+        }
+        if (!plan.isWide()) {
+            return plan.partitions();
+        }
+        return Stream.of(KeyPartitioner.values())
+                .filter(partitioner -> partitioner != KeyPartitioner.NONE)
+                .map(partitioner -> new KeyPlacement(partitioner, plan.topic().partitionCount(), 0).home(keys.get(0)))
+                .toList();
+    }
+
+    /** Returns the position in each watched partition if it lacks the key. */
+    private Map<Integer, Long> watchedEnds() {
+        Map<Integer, Long> ends = new HashMap<>();
+        if (!request.backward() || !ReadKeysHandler.hasPosition(request)) {
+            for (int partition : watched()) {
+                PartitionRead read = partitions.get(partition);
+                if (read != null) {
+                    ends.put(
+                            partition,
+                            read.snapshot().highWatermark());
+                }
+            }
+        }
+        return ends;
+    }
+
+    /** Returns whether a partition of a narrow topic is newer than the position, and has already lost records. */
+    private boolean isAddedOvertaken() {
+        return !plan.isWide()
+                && !request.backward()
+                && !request.position().isEmpty()
+                && partitions.values().stream()
+                        .anyMatch(read -> !request.position().containsKey(read.partition())
+                                && read.snapshot().logStartOffset() > 0);
+    }
+
     private boolean mayBeOvertaken(int partition) {
         PartitionRead read = partitions.get(partition);
         return read == null
@@ -135,7 +181,12 @@ final class KeySearch {
             merge.run();
             int home = versionedHome(key);
             boolean leadsHome = home >= 0 && shardsById.containsKey(plan.topic().shardOf(home));
-            Result result = merge.result(home, leadsHome ? KeyVersion.NO_RECORD : Result.UNKNOWN, partitions.get(only));
+            Result result = merge.result(
+                    home,
+                    leadsHome ? KeyVersion.NO_RECORD : Result.UNKNOWN,
+                    partitions.get(only),
+                    only >= 0 ? Map.of() : watchedEnds(),
+                    only < 0 && isAddedOvertaken());
             results.add(result);
             recordBytes += merge.bytes();
             positionBytes += (long) POSITION_BYTES * result.next().size();

@@ -14,11 +14,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Finds the records of a {@link RecordQuery} with an exact key through the index. If the query fetches by offset, the
  * records and positions are those of a fetch: they end at the last stable offsets. Otherwise the position names only the
- * partitions that have the key. Used by one thread at a time.
+ * partitions that have the key or are likely to receive it. Used by one thread at a time.
  */
 final class KeyScan {
     /** The limit for a step whose records may not match. Its bytes are limited too. */
@@ -93,6 +94,11 @@ final class KeyScan {
     CompletableFuture<Void> step(int maxBytes, Predicate<StoredRecord> sink) {
         Map<Integer, Long> position = new TreeMap<>(next);
         skipped.forEach(partition -> position.put(partition, Long.MAX_VALUE));
+        if (!query.scans() && query.selection().size() > 1 && topic.partitionCount() <= KeyPosition.NARROW_PARTITIONS) {
+            // Deletions in the partitions that are not selected must not cause a warning.
+            IntStream.range(0, topic.partitionCount())
+                    .forEach(partition -> position.putIfAbsent(partition, Long.MAX_VALUE));
+        }
         KeyQuery read = new KeyQuery(
                 topic.name(),
                 List.of(key),

@@ -529,4 +529,31 @@ class HttpKeysTest {
             assertThat(ok(http.get(history + from)).has("overtaken")).as(from).isFalse();
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"4, 4, 3", "4, 6, 5", "100, 100, -1"})
+    void cursorIsOvertakenInAPartitionInWhichItHasNotSeenTheKey(int partitions, int later, int partition)
+            throws Exception {
+        String topic = create("unseen-" + later, partitions, INDEX);
+        String history = topic + "/keys/a?from=";
+        String behind = ok(http.get(history + "earliest")).get("cursor").asText();
+        if (later > partitions) {
+            ok(http.send("PATCH", topic, "{\"partitions\": " + later + "}", "content-type", "application/json"));
+        }
+        String place = partition < 0 ? "" : ", 'partition': " + partition;
+        ok(http.post(topic + "/records", "{'records': [{'key': 'a', 'value': 'v'" + place + "}]}"));
+        assertThat(ok(http.get(history + behind)).get("records")).hasSize(1);
+        ok(http.send("DELETE", topic + "/records?before=latest", ""));
+
+        JsonNode page = ok(http.get(history + behind));
+
+        assertThat(page.path("overtaken").asBoolean()).isTrue();
+        for (JsonNode current : List.of(page, ok(http.get(history + "earliest")), ok(http.get(history + "last:1")))) {
+            assertThat(ok(http.get(history + current.get("cursor").asText())).has("overtaken"))
+                    .isFalse();
+        }
+        assertThat(ok(http.get(topic + "/records?key=a&from=earliest&partition=0,1"))
+                        .has("warnings"))
+                .isFalse();
+    }
 }
