@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param epoch the member epoch (consumer protocol) or generation (classic protocol), or -1 outside the group
  * @param instanceId the instance id of a static member
  * @param offsets the offset of the next record to read in each partition. A consumer's map also carries the ids of its
- *     topics, which a copy loses
+ *     topics, which a copy loses unless you use {@link #withOffsets}
  */
 public record MemberOffsets(
         String groupId,
@@ -28,4 +28,9 @@ public record MemberOffsets(
         Objects.requireNonNull(instanceId, "instanceId");
         offsets = offsets instanceof IdentifiedOffsets ? offsets : Map.copyOf(offsets);
     }
+
+/** Returns other offsets for the same member. They keep the known topic ids, so they cannot reach a re-created topic. */
+public MemberOffsets withOffsets(Map<TopicPartition, OffsetAndMetadata> chosen) {
+ IdentifiedOffsets known = IdentifiedOffsets.of(this);
+ return new MemberOffsets(groupId, memberId, epoch, instanceId, new IdentifiedOffsets(chosen, known.topicIds(), known.metadataVersion())); }
 }

@@ -3,6 +3,8 @@ package io.braid.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.consumer.RebalanceListener;
@@ -238,6 +240,24 @@ class TopicLifecycleTest extends ConsumerFixture {
     }
 
     @Test
+void chosenOffsetsMissARecreatedTopicInTheFirstTransactionProtocol() throws Exception {
+ setTransactionVersion(1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+ try (var consumer = afterReading(Reader.NAMES, false);
+   var producer = Producer.builder(bootstrap(), Serializer.string(), Serializer.string()).buildTransactional(group)) {
+  var offsets = consumer.takeOffsets().withOffsets(Map.of(doomed, new OffsetAndMetadata(7), other, new OffsetAndMetadata(1)));
+  delete();
+  create(doomed, 15);
+
+  producer.begin(); producer.sendOffsets(offsets); producer.commit();
+
+  assertThat(committed()).isEqualTo(Map.of(other, 1L));
+ } finally { setTransactionVersion(2, FeatureUpdate.UpgradeType.UPGRADE); }
+}
+
+private void setTransactionVersion(int level, FeatureUpdate.UpgradeType type) throws Exception {
+ admin.updateFeatures(Map.of("transaction.version", new FeatureUpdate((short) level, type)), new UpdateFeaturesOptions()).all().get(); }
+
+@Test
     void scannedPatternRevokesADeletedTopicAndIgnoresItsOffset() throws Exception {
         try (var consumer = afterReading(Reader.SCANNED_PATTERN, false)) {
             var offsets = Map.of(doomed, new OffsetAndMetadata(10), other, new OffsetAndMetadata(1));

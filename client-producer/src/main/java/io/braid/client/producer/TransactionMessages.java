@@ -1,5 +1,7 @@
 package io.braid.client.producer;
 
+import org.apache.kafka.common.Uuid;
+import io.braid.protocol.TopicIdTag;
 import io.braid.client.IdentifiedOffsets;
 import io.braid.client.MemberOffsets;
 import io.braid.protocol.MetadataVersionTag;
@@ -27,6 +29,8 @@ import org.apache.kafka.common.protocol.Errors;
 /** Builds the requests for one transactional id and interprets their responses. Immutable. */
 final class TransactionMessages {
     static final int FIRST_OFFSETS_WITH_IDS = 6;
+
+private static final int FIRST_OFFSETS_WITH_TAGS = 3;
 
     private static final int NO_EPOCH = -1;
 
@@ -96,18 +100,13 @@ final class TransactionMessages {
     }
 
     ApiMessage offsets(ProducerIdentity as, MemberOffsets read, List<TopicPartition> partitions, short version) {
-        Map<String, TxnOffsetCommitRequestTopic> topics = new LinkedHashMap<>();
+        Map<String, Uuid> ids = IdentifiedOffsets.of(read).topicIds(); Map<String, TxnOffsetCommitRequestTopic> topics = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             OffsetAndMetadata offset = read.offsets().get(partition);
             topics.computeIfAbsent(
                             partition.topic(),
-                            name -> version >= FIRST_OFFSETS_WITH_IDS
-                                    ? new TxnOffsetCommitRequestTopic()
-                                            .setTopicId(IdentifiedOffsets.of(read)
-                                                    .topicIds()
-                                                    .get(name))
-                                    : new TxnOffsetCommitRequestTopic().setName(name))
-                    .partitions()
+                            name -> topic(name, ids.get(name), version))
+.partitions()
                     .add(new TxnOffsetCommitRequestPartition()
                             .setPartitionIndex(partition.partition())
                             .setCommittedOffset(offset.offset())
@@ -125,7 +124,14 @@ final class TransactionMessages {
                 .setTopics(new ArrayList<>(topics.values()));
     }
 
-    /**
+    /** @param id null if it is unknown */
+private static TxnOffsetCommitRequestTopic topic(String name, Uuid id, short version) {
+ TxnOffsetCommitRequestTopic topic = new TxnOffsetCommitRequestTopic();
+ if (version >= FIRST_OFFSETS_WITH_IDS) { return topic.setTopicId(id); }
+ if (id != null && version >= FIRST_OFFSETS_WITH_TAGS) { TopicIdTag.add(topic, id); }
+ return topic.setName(name); }
+
+/**
      * Returns the first error for offsets whose topics are known to have existed. It ignores a topic that the coordinator
      * shows to be deleted. Without that evidence, the transaction must abort, because retries would wait for a deleted
      * topic or reach its successor.

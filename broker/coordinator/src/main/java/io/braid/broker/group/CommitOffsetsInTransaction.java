@@ -1,5 +1,7 @@
 package io.braid.broker.group;
 
+import org.apache.kafka.common.Uuid;
+import io.braid.protocol.TopicIdTag;
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.TopicImage;
 import io.braid.protocol.MetadataVersionTag;
@@ -89,17 +91,17 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
     }
 
     private Optional<TopicImage> topic(DecisionContext context, TxnOffsetCommitRequestTopic requested) {
-        return from.version() >= TOPIC_IDS_VERSION
-                ? context.image().topic(requested.topicId())
-                : context.image().topic(requested.name());
-    }
+        Optional<Uuid> id = idOf(requested);
+return id.isPresent() ? context.image().topic(id.get()) : context.image().topic(requested.name()); }
+
+private Optional<Uuid> idOf(TxnOffsetCommitRequestTopic requested) { return from.version() >= TOPIC_IDS_VERSION ? Optional.of(requested.topicId()) : TopicIdTag.of(requested); }
 
     private void commit(DecisionContext context, OffsetLookup lookup) {
         Errors groupError = groupError(context);
         CommitAdmission admission = new CommitAdmission(context, groupId(), from.user());
         TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
         for (TxnOffsetCommitRequestTopic requested : request().topics()) {
-            boolean byId = from.version() >= TOPIC_IDS_VERSION;
+            boolean byId = idOf(requested).isPresent();
             Optional<TopicImage> topic = topic(context, requested);
             if (byId
                     && topic.isEmpty()
