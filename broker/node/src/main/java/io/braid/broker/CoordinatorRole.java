@@ -34,6 +34,7 @@ import io.braid.broker.transaction.api.TransactionHandlers;
 import io.braid.broker.transaction.coordinator.TransactionService;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
+import io.braid.protocol.page.GroupMember;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ final class CoordinatorRole implements Component {
                 groups, node.metadata(), node.authorizer(), node.pools().background());
     }
 
-    CompletableFuture<List<String>> subscribedClients(Uuid topicId, String topic) {
+    CompletableFuture<List<GroupMember>> subscribedClients(Uuid topicId, String topic) {
         return groups.subscribedClients(topicId, topic);
     }
 

@@ -317,7 +317,7 @@ public final class FetchHandler implements ApiHandler {
                     for (FetchPartition p : found) {
                         if (p.source() instanceof ViewSource) {
                             client.views.onFetched(
-                                    service.image(), p.topicId(), p.key().partition(), p.fetchOffset(), ctx.clientId());
+                                    service.image(), p.topicId(), p.key().partition(), p.fetchOffset(), caller);
                         }
                     }
                     client.round = null;

@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.Command;
@@ -12,14 +13,16 @@ import io.braid.image.ImageChanges;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -199,12 +202,22 @@ final class ViewConsumers {
         return readers;
     }
 
-    /** Counts each application's connections that read a view from this broker. */
+    /** Names a consumer by its application, and by a digest of its host and exact client id. */
+    static String consumerOf(String host, String clientId) {
+        return SkippedRecords.applicationOf(clientId) + "@"
+                + UUID.nameUUIDFromBytes((host + " " + clientId).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String applicationOf(String consumer) {
+        return consumer.substring(0, Math.max(0, consumer.lastIndexOf('@')));
+    }
+
+    /** Counts the connections that read a view from this broker, by {@linkplain #consumerOf consumer}. */
     Map<String, Integer> connectionsOf(Uuid view) {
         Map<String, Integer> counts = new HashMap<>();
         for (Connection connection : connections) {
             if (connection.views.containsKey(view)) {
-                counts.merge(connection.application, 1, Integer::sum);
+                counts.merge(connection.consumer, 1, Integer::sum);
             }
         }
         return counts;
@@ -300,8 +313,8 @@ final class ViewConsumers {
             }
         });
         for (String member : found.members()) {
-            if (watch.readers.containsKey(member)) {
-                watch.reader(member).settled = true;
+            if (watch.readers.containsKey(applicationOf(member))) {
+                watch.reader(applicationOf(member)).settled = true;
             }
         }
         if (found.complete()) {
@@ -333,12 +346,24 @@ final class ViewConsumers {
     }
 
     private void reportSharedNames(Watch watch, ViewReadersResponse found) {
+        Map<String, Integer> consumers = new HashMap<>();
+        Map<String, Integer> outsideGroups = new HashMap<>(found.connections());
+        for (String member : found.members()) {
+            consumers.merge(applicationOf(member), 1, Integer::sum);
+            outsideGroups.merge(member, -1, Integer::sum);
+        }
+        Set<String> withoutGroup = new HashSet<>();
+        outsideGroups.forEach((consumer, count) -> {
+            if (count > 0) {
+                consumers.merge(applicationOf(consumer), count, Integer::sum);
+                withoutGroup.add(applicationOf(consumer));
+            }
+        });
         watch.readers.forEach((application, reader) -> {
-            int consumers = found.connections().getOrDefault(application, 0);
             if (reader.expected
                     && !reader.shared
-                    && consumers > 1
-                    && consumers > Collections.frequency(found.members(), application)) {
+                    && withoutGroup.contains(application)
+                    && consumers.get(application) > 1) {
                 reader.shared = true;
                 reportUnverified(watch.view, watch.partition.index, "reason=shared_client_id client_id=" + application);
             }
@@ -381,11 +406,13 @@ final class ViewConsumers {
         private final Map<Uuid, Integer> views = new ConcurrentHashMap<>();
 
         private volatile String application = "";
+        private volatile String consumer = "";
         private volatile boolean overflowed;
 
-        void onFetched(ClusterImage image, Uuid view, int partition, long offset, String clientId) {
+        void onFetched(ClusterImage image, Uuid view, int partition, long offset, Caller caller) {
             if (views.size() < MAX_VIEWS_PER_CONNECTION && !views.containsKey(view)) {
-                application = SkippedRecords.applicationOf(clientId);
+                application = SkippedRecords.applicationOf(caller.clientId());
+                consumer = consumerOf(caller.clientHost(), caller.clientId());
                 views.put(view, partitionCount(image, view));
                 connections.add(this);
             } else if (!views.containsKey(view)) {

@@ -8,11 +8,11 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.ViewReadersRequest;
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.replication.PeerCalls;
-import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.page.GroupMember;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +28,8 @@ public final class ViewReaders implements Component {
 
     /** Queries the groups that this broker coordinates. */
     public interface Groups {
-        /** Returns the client ids in the groups that subscribe to a view. Fails if a group may be missing. */
-        CompletableFuture<List<String>> subscribedClients(Uuid viewId, String name);
+        /** Returns the members of the groups that subscribe to a view. Fails if a group may be missing. */
+        CompletableFuture<List<GroupMember>> subscribedClients(Uuid viewId, String name);
     }
 
     private final int brokerId;
@@ -71,7 +71,9 @@ public final class ViewReaders implements Component {
                 .thenApply(clients -> new ViewReadersResponse(
                         true,
                         readers,
-                        clients.stream().map(SkippedRecords::applicationOf).toList(),
+                        clients.stream()
+                                .map(member -> ViewConsumers.consumerOf(member.host(), member.client()))
+                                .toList(),
                         connections))
                 .exceptionally(failure -> new ViewReadersResponse(false, readers, List.of(), connections));
     }
@@ -96,11 +98,11 @@ public final class ViewReaders implements Component {
         return all;
     }
 
-    private static ViewReadersResponse merge(ViewReadersResponse a, ViewReadersResponse b) {
+    static ViewReadersResponse merge(ViewReadersResponse a, ViewReadersResponse b) {
         Map<String, Integer> readers = new HashMap<>(a.readers());
         b.readers().forEach((application, partitions) -> readers.merge(application, partitions, Math::min));
         Map<String, Integer> connections = new HashMap<>(a.connections());
-        b.connections().forEach((application, count) -> connections.merge(application, count, Math::max));
+        b.connections().forEach((consumer, count) -> connections.merge(consumer, count, Math::max));
         return new ViewReadersResponse(
                 a.complete() && b.complete(),
                 readers,

@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.Command;
@@ -12,12 +13,15 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,7 +93,7 @@ class ViewConsumersTest {
         written = true;
         connect("quick");
         connect("late");
-        peer.new Connection().onFetched(after, VIEW, 0, 5, "new");
+        peer.new Connection().onFetched(after, VIEW, 0, 5, caller("here", "new"));
         List.of("quick", "late", "new").forEach(client -> fetchAdded(client, 7));
 
         assertThat(poll(0, true)).isOne();
@@ -159,6 +163,31 @@ class ViewConsumersTest {
         assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isEqualTo(reports);
     }
 
+    @ParameterizedTest
+    @CsvSource({"here, app-1, 0", "there, app-1, 1", "here, app-2, 1"})
+    void idleMemberDoesNotExcuseAnotherConsumer(String host, String clientId, int reports) {
+        peer.new Connection().onFetched(before, VIEW, 0, 5, caller(host, clientId));
+
+        poll(0, true, "app-1");
+
+        assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isEqualTo(reports);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"here, 0", "there, 1"})
+    void consumersOnDifferentBrokersAreDistinguishedByTheirHosts(String host, int reports) {
+        connect("rdkafka");
+        consumers.new Connection().onFetched(after, VIEW, 1, 0, caller(host, "rdkafka"));
+
+        consumers.poll(view -> CompletableFuture.completedFuture(Stream.of(peer, consumers)
+                .map(broker ->
+                        new ViewReadersResponse(true, broker.readersOf(VIEW), List.of(), broker.connectionsOf(VIEW)))
+                .reduce(ViewReaders::merge)
+                .orElseThrow()));
+
+        assertThat(skipped.count(SkippedRecords.Cause.UNVERIFIED)).isEqualTo(reports);
+    }
+
     @Test
     void replacedLeaderReportsOnlyTheApplicationsThatItHasNotVerified() {
         connect("quick");
@@ -182,17 +211,26 @@ class ViewConsumersTest {
     private long poll(long afterMs, boolean complete, String... members) {
         nowMs += afterMs;
         consumers.poll(view -> CompletableFuture.completedFuture(new ViewReadersResponse(
-                complete, peer.readersOf(view.id()), List.of(members), peer.connectionsOf(view.id()))));
+                complete,
+                peer.readersOf(view.id()),
+                Stream.of(members)
+                        .map(id -> ViewConsumers.consumerOf("/here", id))
+                        .toList(),
+                peer.connectionsOf(view.id()))));
         return skipped.count(SkippedRecords.Cause.ADDED_PARTITIONS);
     }
 
+    private static Caller caller(String host, String clientId) {
+        return new Caller(Principal.ANONYMOUS, "", InetSocketAddress.createUnresolved(host, 1), clientId);
+    }
+
     private void fetchAdded(String clientId, long offset) {
-        consumers.new Connection().onFetched(after, VIEW, 1, offset, clientId);
+        consumers.new Connection().onFetched(after, VIEW, 1, offset, caller("here", clientId));
     }
 
     private ViewConsumers.Connection connect(String clientId) {
         var connection = peer.new Connection();
-        connection.onFetched(before, VIEW, 0, 5, clientId);
+        connection.onFetched(before, VIEW, 0, 5, caller("here", clientId));
         return connection;
     }
 }

@@ -21,6 +21,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.HashSet;
 import java.util.List;
@@ -196,12 +197,12 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         }
     }
 
-    /** Returns the client ids in the groups that subscribe to a topic, except queues. Fails if a group may be missing. */
-    public CompletableFuture<List<String>> subscribedClients(Uuid topicId, String topic) {
+    /** Returns the members of the groups that subscribe to a topic, except queues. Fails if a group may be missing. */
+    public CompletableFuture<List<GroupMember>> subscribedClients(Uuid topicId, String topic) {
         return partitions.inspectComplete(core -> core.groups().stream()
                 .filter(group -> !group.usesQueues() && group.isSubscribedTo(topicId, topic))
                 .flatMap(group -> group.memberAssignments(0, group.memberCount()).stream())
-                .map(assignment -> assignment.member().client())
+                .map(MemberAssignment::member)
                 .toList());
     }
 

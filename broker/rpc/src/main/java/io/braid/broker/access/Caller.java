@@ -30,6 +30,12 @@ public record Caller(Principal principal, String listener, InetSocketAddress rem
         return clientId.equals(HTTP_CLIENT_ID);
     }
 
+    /** Returns the peer's address without its port, as Kafka shows it for a group member. */
+    public String clientHost() {
+        var address = remoteAddress.getAddress();
+        return "/" + (address == null ? remoteAddress.getHostString() : address.getHostAddress());
+    }
+
     /** Returns the sender of {@code request}. */
     public static Caller of(RequestContext request) {
         return new Caller(request.principal(), request.listener(), request.remoteAddress(), request.clientId());

@@ -23,7 +23,7 @@ final class GroupAccess {
 
     static RequestInfo info(Caller caller, short version) {
         TopicAccess all = new TopicAccess(caller.principal().toString(), TopicAccess.ALL.describes());
-        return new RequestInfo(caller.clientId(), host(caller), version, all);
+        return new RequestInfo(caller.clientId(), caller.clientHost(), version, all);
     }
 
     /** Returns the request info of a member that will be assigned partitions, including its topic permissions. */
@@ -32,11 +32,7 @@ final class GroupAccess {
                 caller.principal().toString(),
                 topics(authorizer.quietly(), caller, AclOperation.DESCRIBE),
                 prefix -> authorizer.quietly().allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix));
-        return new RequestInfo(caller.clientId(), host(caller), version, access);
+        return new RequestInfo(caller.clientId(), caller.clientHost(), version, access);
     }
 
-    private static String host(Caller caller) {
-        var address = caller.remoteAddress().getAddress();
-        return "/" + (address == null ? caller.remoteAddress().getHostString() : address.getHostAddress());
-    }
 }
