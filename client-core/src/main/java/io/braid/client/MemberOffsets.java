@@ -29,8 +29,14 @@ public record MemberOffsets(
         offsets = offsets instanceof IdentifiedOffsets ? offsets : Map.copyOf(offsets);
     }
 
-/** Returns other offsets for the same member. They keep the known topic ids, so they cannot reach a re-created topic. */
-public MemberOffsets withOffsets(Map<TopicPartition, OffsetAndMetadata> chosen) {
- IdentifiedOffsets known = IdentifiedOffsets.of(this);
- return new MemberOffsets(groupId, memberId, epoch, instanceId, new IdentifiedOffsets(chosen, known.topicIds(), known.metadataVersion())); }
+    /** Returns other offsets for the same member. They keep the known topic ids, so they cannot reach a re-created topic. */
+    public MemberOffsets withOffsets(Map<TopicPartition, OffsetAndMetadata> chosen) {
+        IdentifiedOffsets known = IdentifiedOffsets.of(this);
+        return new MemberOffsets(
+                groupId,
+                memberId,
+                epoch,
+                instanceId,
+                new IdentifiedOffsets(chosen, known.topicIds(), known.metadataVersion()));
+    }
 }

@@ -3,8 +3,6 @@ package io.braid.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.clients.admin.FeatureUpdate;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.consumer.RebalanceListener;
@@ -24,9 +22,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -240,24 +240,35 @@ class TopicLifecycleTest extends ConsumerFixture {
     }
 
     @Test
-void chosenOffsetsMissARecreatedTopicInTheFirstTransactionProtocol() throws Exception {
- setTransactionVersion(1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
- try (var consumer = afterReading(Reader.NAMES, false);
-   var producer = Producer.builder(bootstrap(), Serializer.string(), Serializer.string()).buildTransactional(group)) {
-  var offsets = consumer.takeOffsets().withOffsets(Map.of(doomed, new OffsetAndMetadata(7), other, new OffsetAndMetadata(1)));
-  delete();
-  create(doomed, 15);
+    void chosenOffsetsMissARecreatedTopicInTheFirstTransactionProtocol() throws Exception {
+        setTransactionVersion(1, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+        try (var consumer = afterReading(Reader.NAMES, false);
+                var producer = Producer.builder(bootstrap(), Serializer.string(), Serializer.string())
+                        .buildTransactional(group)) {
+            var offsets = consumer.takeOffsets()
+                    .withOffsets(Map.of(doomed, new OffsetAndMetadata(7), other, new OffsetAndMetadata(1)));
+            delete();
+            create(doomed, 15);
 
-  producer.begin(); producer.sendOffsets(offsets); producer.commit();
+            producer.begin();
+            producer.sendOffsets(offsets);
+            producer.commit();
 
-  assertThat(committed()).isEqualTo(Map.of(other, 1L));
- } finally { setTransactionVersion(2, FeatureUpdate.UpgradeType.UPGRADE); }
-}
+            assertThat(committed()).isEqualTo(Map.of(other, 1L));
+        } finally {
+            setTransactionVersion(2, FeatureUpdate.UpgradeType.UPGRADE);
+        }
+    }
 
-private void setTransactionVersion(int level, FeatureUpdate.UpgradeType type) throws Exception {
- admin.updateFeatures(Map.of("transaction.version", new FeatureUpdate((short) level, type)), new UpdateFeaturesOptions()).all().get(); }
+    private void setTransactionVersion(int level, FeatureUpdate.UpgradeType type) throws Exception {
+        admin.updateFeatures(
+                        Map.of("transaction.version", new FeatureUpdate((short) level, type)),
+                        new UpdateFeaturesOptions())
+                .all()
+                .get();
+    }
 
-@Test
+    @Test
     void scannedPatternRevokesADeletedTopicAndIgnoresItsOffset() throws Exception {
         try (var consumer = afterReading(Reader.SCANNED_PATTERN, false)) {
             var offsets = Map.of(doomed, new OffsetAndMetadata(10), other, new OffsetAndMetadata(1));

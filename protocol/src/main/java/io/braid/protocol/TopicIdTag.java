@@ -16,7 +16,8 @@ public final class TopicIdTag {
 
     /** Requires a version with tagged fields. */
     public static void add(Message topic, Uuid id) {
-        ByteBuffer value = ByteBuffer.allocate(BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        ByteBuffer value =
+                ByteBuffer.allocate(BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
         topic.unknownTaggedFields().add(new RawTaggedField(TAG, value.array()));
     }
 

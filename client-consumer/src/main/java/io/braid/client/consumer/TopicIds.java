@@ -1,7 +1,5 @@
 package io.braid.client.consumer;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.NamedPartition;
 import java.util.Collection;
@@ -12,13 +10,15 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Determines the topic that an offset belongs to. The application names partitions, and a name can pass to a re-created
  * topic between the delivery of a record and its commit. Guarded by the {@link Fetcher}'s lock.
  */
 final class TopicIds {
-private static final Logger log = LoggerFactory.getLogger(TopicIds.class);
+    private static final Logger log = LoggerFactory.getLogger(TopicIds.class);
 
     /** At about 250 bytes each, this many topics use 3% of the heap. */
     private static final long MAX_DELIVERED_TOPICS = Runtime.getRuntime().maxMemory() / 8192;
@@ -37,7 +37,8 @@ private static final Logger log = LoggerFactory.getLogger(TopicIds.class);
 
     private final AssignedTopics assigned;
     private final Scans scans;
-    private long version; private boolean warnedOfNames;
+    private long version;
+    private boolean warnedOfNames;
 
     TopicIds(AssignedTopics assigned, Scans scans) {
         this.assigned = assigned;
@@ -107,24 +108,33 @@ private static final Logger log = LoggerFactory.getLogger(TopicIds.class);
     /** Returns the application's offsets without those of deleted topics, and makes {@link #of} know the other topics. */
     Map<TopicPartition, OffsetAndMetadata> resolve(Map<TopicPartition, OffsetAndMetadata> offsets) {
         hasCommittedOffsets = true;
-        if (delivered.isEmpty()) { warnOfNames(offsets.keySet());
+        if (delivered.isEmpty()) {
+            warnOfNames(offsets.keySet());
             return offsets;
         }
         delivered.reserve(offsets.size());
         Map<TopicPartition, OffsetAndMetadata> live = new HashMap<>(offsets);
         live.keySet().removeIf(this::isDeleted);
         live.keySet().forEach(this::restoreKey);
-        warnOfNames(live.keySet()); return Collections.unmodifiableMap(live);
+        warnOfNames(live.keySet());
+        return Collections.unmodifiableMap(live);
     }
 
-private void warnOfNames(Collection<TopicPartition> partitions) {
- if (scans.pattern() == null || warnedOfNames) { return; }
- for (TopicPartition partition : partitions) {
-  if (of(partition.topic()).equals(Uuid.ZERO_UUID)) {
-   warnedOfNames = true;
-   log.warn("the consumer does not remember reading this topic, so your offset would also apply to a" + " re-created one; use commit() without offsets topic={}", partition.topic());
-   return; } }
-}
+    private void warnOfNames(Collection<TopicPartition> partitions) {
+        if (scans.pattern() == null || warnedOfNames) {
+            return;
+        }
+        for (TopicPartition partition : partitions) {
+            if (of(partition.topic()).equals(Uuid.ZERO_UUID)) {
+                warnedOfNames = true;
+                log.warn(
+                        "the consumer does not remember reading this topic, so your offset would also apply to a"
+                                + " re-created one; use commit() without offsets topic={}",
+                        partition.topic());
+                return;
+            }
+        }
+    }
 
     /** Gives a pattern the id of a delivered partition whose key it has released. */
     void restoreKey(TopicPartition name) {

@@ -1,10 +1,9 @@
 package io.braid.client.producer;
 
-import org.apache.kafka.common.Uuid;
-import io.braid.protocol.TopicIdTag;
 import io.braid.client.IdentifiedOffsets;
 import io.braid.client.MemberOffsets;
 import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.TopicIdTag;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class TransactionMessages {
     static final int FIRST_OFFSETS_WITH_IDS = 6;
 
-private static final int FIRST_OFFSETS_WITH_TAGS = 3;
+    private static final int FIRST_OFFSETS_WITH_TAGS = 3;
 
     private static final int NO_EPOCH = -1;
 
@@ -100,13 +100,12 @@ private static final int FIRST_OFFSETS_WITH_TAGS = 3;
     }
 
     ApiMessage offsets(ProducerIdentity as, MemberOffsets read, List<TopicPartition> partitions, short version) {
-        Map<String, Uuid> ids = IdentifiedOffsets.of(read).topicIds(); Map<String, TxnOffsetCommitRequestTopic> topics = new LinkedHashMap<>();
+        Map<String, Uuid> ids = IdentifiedOffsets.of(read).topicIds();
+        Map<String, TxnOffsetCommitRequestTopic> topics = new LinkedHashMap<>();
         for (TopicPartition partition : partitions) {
             OffsetAndMetadata offset = read.offsets().get(partition);
-            topics.computeIfAbsent(
-                            partition.topic(),
-                            name -> topic(name, ids.get(name), version))
-.partitions()
+            topics.computeIfAbsent(partition.topic(), name -> topic(name, ids.get(name), version))
+                    .partitions()
                     .add(new TxnOffsetCommitRequestPartition()
                             .setPartitionIndex(partition.partition())
                             .setCommittedOffset(offset.offset())
@@ -125,13 +124,18 @@ private static final int FIRST_OFFSETS_WITH_TAGS = 3;
     }
 
     /** @param id null if it is unknown */
-private static TxnOffsetCommitRequestTopic topic(String name, Uuid id, short version) {
- TxnOffsetCommitRequestTopic topic = new TxnOffsetCommitRequestTopic();
- if (version >= FIRST_OFFSETS_WITH_IDS) { return topic.setTopicId(id); }
- if (id != null && version >= FIRST_OFFSETS_WITH_TAGS) { TopicIdTag.add(topic, id); }
- return topic.setName(name); }
+    private static TxnOffsetCommitRequestTopic topic(String name, Uuid id, short version) {
+        TxnOffsetCommitRequestTopic topic = new TxnOffsetCommitRequestTopic();
+        if (version >= FIRST_OFFSETS_WITH_IDS) {
+            return topic.setTopicId(id);
+        }
+        if (id != null && version >= FIRST_OFFSETS_WITH_TAGS) {
+            TopicIdTag.add(topic, id);
+        }
+        return topic.setName(name);
+    }
 
-/**
+    /**
      * Returns the first error for offsets whose topics are known to have existed. It ignores a topic that the coordinator
      * shows to be deleted. Without that evidence, the transaction must abort, because retries would wait for a deleted
      * topic or reach its successor.

@@ -144,9 +144,7 @@ final class KeySearch {
             for (int partition : watched()) {
                 PartitionRead read = partitions.get(partition);
                 if (read != null) {
-                    ends.put(
-                            partition,
-                            read.snapshot().highWatermark());
+                    ends.put(partition, read.snapshot().highWatermark());
                 }
             }
         }

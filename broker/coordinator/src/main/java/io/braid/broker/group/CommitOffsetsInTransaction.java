@@ -1,13 +1,13 @@
 package io.braid.broker.group;
 
-import org.apache.kafka.common.Uuid;
-import io.braid.protocol.TopicIdTag;
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.TopicImage;
 import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.TopicIdTag;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
@@ -92,9 +92,14 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
 
     private Optional<TopicImage> topic(DecisionContext context, TxnOffsetCommitRequestTopic requested) {
         Optional<Uuid> id = idOf(requested);
-return id.isPresent() ? context.image().topic(id.get()) : context.image().topic(requested.name()); }
+        return id.isPresent()
+                ? context.image().topic(id.get())
+                : context.image().topic(requested.name());
+    }
 
-private Optional<Uuid> idOf(TxnOffsetCommitRequestTopic requested) { return from.version() >= TOPIC_IDS_VERSION ? Optional.of(requested.topicId()) : TopicIdTag.of(requested); }
+    private Optional<Uuid> idOf(TxnOffsetCommitRequestTopic requested) {
+        return from.version() >= TOPIC_IDS_VERSION ? Optional.of(requested.topicId()) : TopicIdTag.of(requested);
+    }
 
     private void commit(DecisionContext context, OffsetLookup lookup) {
         Errors groupError = groupError(context);

@@ -34,5 +34,4 @@ final class GroupAccess {
                 prefix -> authorizer.quietly().allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix));
         return new RequestInfo(caller.clientId(), caller.clientHost(), version, access);
     }
-
 }

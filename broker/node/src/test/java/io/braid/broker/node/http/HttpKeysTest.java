@@ -538,7 +538,9 @@ class HttpKeysTest {
         String history = topic + "/keys/a?from=";
         String behind = ok(http.get(history + "earliest")).get("cursor").asText();
         if (later > partitions) {
-            ok(http.send("PATCH", topic, "{\"partitions\": " + later + "}", "content-type", "application/json"));
+            assertThat(http.send("PATCH", topic, "{\"partitions\": " + later + "}", "content-type", "application/json")
+                            .status())
+                    .isEqualTo(204);
         }
         String place = partition < 0 ? "" : ", 'partition': " + partition;
         ok(http.post(topic + "/records", "{'records': [{'key': 'a', 'value': 'v'" + place + "}]}"));
