@@ -23,6 +23,7 @@
  * braid-mirror-driver,        Only with mirror links      Advancing promotions; reading the source's end offsets;
  *   braid-mirror-promotion,                                 checking a new source
  *   braid-mirror-probe
+ * stream-acceptor             1                           accepts the connections of stream.listener
  * stream-network              num.network.threads         sockets of stream.listener, if it is set
  * braid-stream-tokens         1                           signing keys; expiry and revocation of open streams
  * admin-network, admin,       1 each                      HTTP sockets; probes and console files; metrics

@@ -199,5 +199,8 @@ final class PeerLinks {
         NotSentException(String message) {
             super(message);
         }
+
+/** Has no stack trace, because every held request fails this way several times per second. */
+@Override public synchronized Throwable fillInStackTrace() { return this; }
     }
 }

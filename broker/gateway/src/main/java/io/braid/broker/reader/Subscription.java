@@ -102,7 +102,13 @@ public final class Subscription implements AutoCloseable {
         return result;
     }
 
-    /** Returns the latest page, or its unread rest, to the queue. */
+    /** Goes live without a fetch. Call it first, and only if the leaders have just confirmed the positions as their logs' ends. */
+public void startAtEnd() {
+for (int i = behind.nextSetBit(0); i >= 0; i = behind.nextSetBit(i + 1)) {
+behind.set(i, !tails[i].tryJoin(positionOf(i), true));
+}}
+
+/** Returns the latest page, or its unread rest, to the queue. */
     public void putBack(Page page) {
         if (failure == null) {
             Position before = page.truncated()

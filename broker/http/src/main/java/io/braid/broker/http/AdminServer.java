@@ -117,7 +117,7 @@ public final class AdminServer implements AutoCloseable {
                 runtime, metrics, login, notReady, failure, security.tls().isPresent());
         try {
             admin.acceptor = new HttpPort(false, admin::handle, security, new TlsTurns(), timeout)
-                    .bind(runtime, address, admin.loop, loop -> admin.connections);
+                    .bind(runtime, address, admin.loop, admin.loop, loop -> admin.connections);
         } catch (IOException e) {
             admin.close();
             throw e;

@@ -43,11 +43,11 @@ record HttpPort(
     Channel bind(
             NodeRuntime runtime,
             InetSocketAddress address,
-            EventLoopGroup loops,
+            EventLoopGroup acceptor, EventLoopGroup loops,
             Function<EventExecutor, OpenConnections> connections)
             throws IOException {
         ChannelFuture bound = new ServerBootstrap()
-                .group(loops)
+                .group(acceptor, loops)
                 .channelFactory(runtime.serverSockets())
                 .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                 .childOption(

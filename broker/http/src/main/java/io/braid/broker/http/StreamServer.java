@@ -24,6 +24,9 @@ public final class StreamServer implements AutoCloseable {
 
     private final NodeRuntime runtime;
     private final EventLoopGroup loops;
+/** A busy event loop accepts only 16 connections per pass, which is too slow for the readers of a failed node. */
+private final EventLoopGroup acceptLoop;
+
     private final DescriptorBudget descriptors;
     private final Map<EventExecutor, OpenConnections> connections = new LinkedHashMap<>();
     private volatile Channel acceptor; // null until the address is bound
@@ -36,7 +39,8 @@ public final class StreamServer implements AutoCloseable {
     public StreamServer(NodeRuntime runtime, int threads, long idleBytes, DescriptorBudget descriptors) {
         this.runtime = runtime;
         this.descriptors = descriptors;
-        this.loops = runtime.eventLoops("stream-network", threads);
+        this.acceptLoop = runtime.eventLoops("stream-acceptor", 1);
+this.loops = runtime.eventLoops("stream-network", threads);
         loops.forEach(loop -> connections.put(loop, OpenConnections.ofStreams(idleBytes / threads, descriptors)));
     }
 
@@ -45,7 +49,7 @@ public final class StreamServer implements AutoCloseable {
             InetSocketAddress address, HttpService service, ListenerSecurity security, NetworkListener events)
             throws IOException {
         acceptor = new HttpPort(true, service, security, new TlsTurns(), CONNECTION_TIMEOUT)
-                .bind(runtime, address, loops, connections::get);
+                .bind(runtime, address, acceptLoop, loops, connections::get);
         acceptor.pipeline().addFirst(descriptors.gate(DescriptorBudget.Priority.CLIENT, "STREAM", events));
         return (InetSocketAddress) acceptor.localAddress();
     }
@@ -61,6 +65,7 @@ public final class StreamServer implements AutoCloseable {
             acceptor.close().awaitUninterruptibly(CLOSE_MS);
             connections.forEach((loop, open) -> loop.submit(open::closeAll).awaitUninterruptibly(CLOSE_MS));
         }
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
+        acceptLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
+loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
     }
 }

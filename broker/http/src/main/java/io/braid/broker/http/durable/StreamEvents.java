@@ -62,7 +62,7 @@ final class StreamEvents {
         StreamEvents events = new StreamEvents(call, source, request, first);
         events.charge(0);
         if (!first.closed()) {
-            events.subscription = source.subscribe(first.next());
+            events.subscription = source.subscribe(first);
             call.client().onClose(events.subscription::close);
         }
         Response response = Response.events(events::start).with("cache-control", "no-cache, no-store");

@@ -19,7 +19,7 @@ record StreamPoll(Call call, StreamSource source, ReadRequest request) {
             return CompletableFuture.completedFuture(toResponse(first));
         }
         CompletableFuture<Void> abandoned = call.longPoll().get();
-        Subscription subscription = source.subscribe(first.next());
+        Subscription subscription = source.subscribe(first);
         var unused = abandoned.thenRun(subscription::close);
         return awaitData(subscription, first, nowMs() + source.limitWaitMs(timeoutMs))
                 .handle((chunk, failure) -> {

@@ -94,10 +94,12 @@ final class StreamSource {
         return reader.read(call.caller(), call.request().peer().loop(), topic, 0, from, CHUNK_BYTES);
     }
 
-    Subscription subscribe(StreamOffset from) {
-        return reader.subscribe(
-                call.caller(), call.request().peer().loop(), topic, Map.of(0, from.position()), Optional.empty());
-    }
+    /** Follows the stream after a chunk that this request has just read. */
+Subscription subscribe(Chunk first) {
+Subscription subscription = reader.subscribe(call.caller(), call.request().peer().loop(), topic, Map.of(0, first.next().position()), Optional.empty());
+if (first.upToDate()) { subscription.startAtEnd(); }
+return subscription;
+}
 
     /** Restarts the time to live, notes a closure, and returns the end offset. */
     private CompletableFuture<Position> touch() {
