@@ -201,7 +201,7 @@ final class ClientListeners implements Component {
         http = Optional.of(HttpInterface.open(node, data.stored()::stored, passwords, gateway, reader, writing));
         registry.open(http.get().admin()::serve);
         if (streams.isPresent()) {
-            streams.get().open(http.get(), security.streams());
+            streams.get().open(http.get(), security.streams(), data.quotas());
         }
         return http.get().admin();
     }

@@ -1,5 +1,8 @@
 package io.braid.broker;
 
+import io.braid.broker.config.ConfigKey;
+import io.braid.broker.quota.QuotaAccounts;
+import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.authentication.DeletedTokenOwners;
 import io.braid.broker.authentication.ScramUsers;
 import io.braid.broker.config.StreamKeys;
@@ -45,9 +48,9 @@ final class StreamListener implements AutoCloseable {
         this.timer = node.runtime().scheduler("braid-stream-tokens");
     }
 
-    void open(HttpInterface http, ListenerSecurity security) throws IOException {
+    void open(HttpInterface http, ListenerSecurity security, QuotaAccounts quotas) throws IOException {
         TokenGuard guard =
-                new TokenGuard(new Cluster(node.id(), node.metadata(), node.authorizer()), StreamPath::topic);
+                new TokenGuard(new Cluster(node.id(), node.metadata(), node.authorizer()), StreamPath::topic, new HolderQuotas(quotas, budget(StreamKeys.HOLDER_TOPICS), budget(StreamKeys.HOLDER_BYTES)));
         StreamApi api = new StreamApi(
                 http.data(),
                 http.dispatcher(),
@@ -68,7 +71,9 @@ final class StreamListener implements AutoCloseable {
         gauges.bind(NodeGauges.Level.STREAM_MEMORY_LIMIT, () -> memoryBytes);
     }
 
-    private Optional<TokenVerifier> tokens() throws IOException {
+    private HolderQuotas.Budget budget(ConfigKey<Long> key) { return new HolderQuotas.Budget(key.name(), node.values().get(key)); }
+
+private Optional<TokenVerifier> tokens() throws IOException {
         String file = node.values().get(StreamKeys.TOKEN_KEYS_FILE);
         if (file.isEmpty()) {
             return Optional.empty();

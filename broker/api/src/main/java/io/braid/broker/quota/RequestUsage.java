@@ -1,5 +1,6 @@
 package io.braid.broker.quota;
 
+import java.util.OptionalLong;
 import io.braid.broker.quota.QuotaAccounts.Account;
 import io.braid.protocol.keys.KeyRecord;
 import io.braid.protocol.keys.ReadKeysResponse;
@@ -136,16 +137,11 @@ final class RequestUsage {
             waitMs = Math.max(waitMs, mutationAccount.report(0, rejectedForMs));
         } else if (mutations != null) {
             waitMs = Math.max(waitMs, settleMutations(response));
-        } else if (response instanceof FetchResponseData fetched) {
-            waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
-        } else if (response instanceof ScanFetchResponse scanned) {
-            waitMs = Math.max(waitMs, fetchWaitMs(bytes(scanned)));
-        } else if (response instanceof ReadKeysResponse found) {
-            waitMs = Math.max(waitMs, fetchWaitMs(bytes(found)));
-        } else if (response instanceof ShareFetchResponseData fetched) {
-            waitMs = Math.max(waitMs, fetchWaitMs(bytes(fetched)));
-        }
-        if (waitMs > 0) {
+        } else {
+OptionalLong fetched = fetchedBytes(response);
+waitMs = fetched.isPresent() ? Math.max(waitMs, fetchWaitMs(fetched.getAsLong())) : waitMs;
+}
+if (waitMs > 0) {
             ThrottleTime.set(response, (int) waitMs);
             request.muteAfterResponse((int) Math.min(waitMs, MAX_FIXED_WAIT_MS));
         }
@@ -174,7 +170,15 @@ final class RequestUsage {
         return account.report((double) bytes, waitMs);
     }
 
-    private static long bytes(ScanFetchResponse response) {
+    /** Returns the size of the records in a response, or empty if its request reads none. */
+static OptionalLong fetchedBytes(ApiMessage response) {
+if (response instanceof FetchResponseData fetched) { return OptionalLong.of(bytes(fetched)); }
+if (response instanceof ScanFetchResponse scanned) { return OptionalLong.of(bytes(scanned)); }
+if (response instanceof ReadKeysResponse found) { return OptionalLong.of(bytes(found)); }
+return response instanceof ShareFetchResponseData fetched ? OptionalLong.of(bytes(fetched)) : OptionalLong.empty();
+}
+
+private static long bytes(ScanFetchResponse response) {
         return response.results().stream()
                 .flatMap(result -> result.shards().stream())
                 .mapToLong(shard -> shard.batches().sizeInBytes())

@@ -106,7 +106,7 @@ public final class TokenBuckets {
         return result[0];
     }
 
-    private static double burstSeconds(QuotaKey key) {
+    static double burstSeconds(QuotaKey key) {
         return key == QuotaKey.CONTROLLER_MUTATION_RATE ? MUTATION_BURST_SECONDS : BURST_SECONDS;
     }
 

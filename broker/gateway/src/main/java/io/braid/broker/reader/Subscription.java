@@ -54,7 +54,7 @@ public final class Subscription implements AutoCloseable {
     private long deliveredSinceMs;
     private int deliveredFromEpoch;
     private long queuedBytes;
-    private long chargedBytes;
+    private long chargedBytes; private long filteredBytes;
     private boolean fetching;
     private int rounds;
     private int pauseMs;
@@ -278,11 +278,7 @@ behind.set(i, !tails[i].tryJoin(positionOf(i), true));
             int index = indexOf(page.partition());
             if (behind.get(index) && (offsets[index] == page.requested() || offsets[index] == SharedReader.LATEST)) {
                 if (page.next() != page.requested()) {
-                    enqueue(
-                            index,
-                            key.isEmpty() || page.records().isEmpty()
-                                    ? page
-                                    : page.select(page.from(), Tail.candidates(page, key.get())));
+                    enqueue(index, filter(page));
                 }
                 moveTo(index, page.nextPosition());
                 behind.set(index, !tails[index].tryJoin(page.nextPosition(), page.atEnd()));
@@ -303,7 +299,16 @@ behind.set(i, !tails[i].tryJoin(positionOf(i), true));
         advance();
     }
 
-    private void enqueue(int index, Page page) {
+    private Page filter(Page page) {
+if (key.isEmpty() || page.records().isEmpty()) { return page; }
+Page selected = page.select(page.from(), Tail.candidates(page, key.get()));
+filteredBytes += page.sizeInBytes() - selected.sizeInBytes();
+return selected; }
+
+/** Returns and resets the size of other keys' records that this reader has fetched for itself. */
+public long takeFilteredBytes() { long bytes = filteredBytes; filteredBytes = 0; return bytes; }
+
+private void enqueue(int index, Page page) {
         queue.add(new Queued(page, positionOf(index), nowMs()));
         queuedBytes += page.heapBytes();
         moveTo(index, page.nextPosition());

@@ -58,7 +58,9 @@ public record Call(
         return Long.parseLong(text);
     }
 
-    public Caller caller() {
+    Call withContent(Supplier<CompletableFuture<ByteArrayInputStream>> body) { return new Call(request, path, query, client, memory, body, longPoll); }
+
+public Caller caller() {
         return client.caller();
     }
 

@@ -1,5 +1,8 @@
 package io.braid.broker.http.api;
 
+import java.util.function.LongSupplier;
+import java.util.Optional;
+import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Request;
@@ -45,7 +48,10 @@ public final class Client implements RequestSender, AutoCloseable {
     /** The client id of these requests in quotas and the audit log. */
     private static final String CLIENT_ID = Caller.HTTP_CLIENT_ID;
 
-    static final String LISTENER = "HTTP";
+    /** Lets a raised quota take effect soon. */
+private static final long MAX_READ_PAUSE_MS = 1_000;
+
+static final String LISTENER = "HTTP";
 
     /** Connection ids start high to avoid the ids of real connections, which start at 1. */
     static final long FIRST_ID = 1L << 48;
@@ -57,6 +63,7 @@ public final class Client implements RequestSender, AutoCloseable {
     private final Executor threads;
     private final ConnectionState connection;
     private final AtomicInteger throttleMs = new AtomicInteger();
+private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
 
     /** @param threads the executor that processes responses */
     Client(
@@ -72,7 +79,7 @@ public final class Client implements RequestSender, AutoCloseable {
     }
 
     private Client(Client other) {
-        this.gateway = other.gateway;
+        this.gateway = other.gateway; this.holder = other.holder;
         this.ids = other.ids;
         this.threads = other.threads;
         this.connection = new ConnectionState(
@@ -199,7 +206,18 @@ public final class Client implements RequestSender, AutoCloseable {
         return throttleMs.getAndSet(0);
     }
 
-    /** Abandons all requests in flight. */
+    /** Charges all later reads to the holder of a token too. */
+void readAs(HolderQuotas.Holder quotas) { holder = Optional.of(quotas); }
+
+/** Charges records from the shared reader to the holder of a token, if there is one. */
+public void onRead(LongSupplier sizeBytes) { holder.ifPresent(quotas -> quotas.onRead(sizeBytes.getAsLong())); }
+
+/** Returns the time after which an event stream must check its holder's quota again, or 0 if it may read. */
+public long readPauseMs() {
+return holder.flatMap(HolderQuotas.Holder::checkRead).map(excess -> Math.min(excess.waitMs(), MAX_READ_PAUSE_MS)).orElse(0L);
+}
+
+/** Abandons all requests in flight. */
     @Override
     public void close() {
         connection.eventLoop().execute(connection::markClosed);
@@ -218,7 +236,7 @@ public final class Client implements RequestSender, AutoCloseable {
 
         @Override
         public void reply(RequestContext request, ApiMessage response) {
-            throttleMs.accumulateAndGet(request.muteMs(), Math::max);
+            throttleMs.accumulateAndGet(request.muteMs(), Math::max); holder.ifPresent(quotas -> quotas.onResponse(response));
             // The sender of a share fetch always needs the response, to unlock its records.
             // A read by key ends its future when it finds the connection closed.
             boolean unwanted = connection.closed()

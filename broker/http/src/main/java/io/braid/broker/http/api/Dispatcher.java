@@ -33,7 +33,7 @@ public final class Dispatcher implements AutoCloseable {
     private static final int MAX_SECONDS = 45;
 
     /** The routes that use POST to read. */
-    private static final Set<String> KEY_READS = Set.of("/v1/topics/{topic}/history", "/v1/topics/{topic}/latest");
+    static final Set<String> KEY_READS = Set.of("/v1/topics/{topic}/history", "/v1/topics/{topic}/latest");
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
 

@@ -1,5 +1,8 @@
 package io.braid.broker.http.api;
 
+import org.apache.kafka.common.protocol.Errors;
+import io.braid.image.ClusterImage;
+import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.http.Response;
 import io.braid.broker.token.TokenScope;
 import io.braid.broker.token.TokenScope.Operation;
@@ -12,12 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Enforces the scope of a token before a route runs. It denies every route that it does not name, so a new route is closed to tokens until it is
+ * Enforces the scope of a token and the quotas of its holder before a route runs. It denies every route that it does not name, so a new route is closed to tokens until it is
  * added here. The route then checks the issuer's ACLs as usual. Immutable.
  *
  * @param streamTopics maps the raw path of a Durable Stream to its topic
  */
-public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics) {
+public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, HolderQuotas quotas) {
     private static final String TOPIC = "/v1/topics/{topic}";
     private static final String QUEUE = "/v1/queues/{group}";
     private static final String STREAM = "/v1/stream/{path*}";
@@ -41,9 +44,12 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics) {
 
     CompletableFuture<Response> run(TokenScope scope, Route route, Call call) {
         boolean posts = route.method().equals("POST");
-        String topic = call.path("topic");
+        boolean isStream = route.template().equals(STREAM);
+String topic = isStream ? streamTopics.apply(call.path("path")) : call.path("topic");
+HolderQuotas.Holder holder = quotas.of(call.caller().principal().name(), call.caller().clientId(), call.holder().name());
+call.client().readAs(holder);
         switch (route.template()) {
-            case STREAM -> require(scope, operation(route), streamTopics.apply(call.path("path")), Optional.empty());
+            case STREAM -> require(scope, operation(route), topic, Optional.empty());
             case TOPIC + "/records" ->
                 require(scope, operation(route), topic, posts ? Optional.empty() : exactKey(call));
             case TOPIC + "/keys", TOPIC + "/keys/{key}", TOPIC + "/records/{partition}/{offset}" ->
@@ -52,16 +58,42 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics) {
             case QUEUE + "/acknowledge", QUEUE + "/release", QUEUE + "/reject", QUEUE + "/extend" ->
                 requireGroup(scope, call);
             case QUEUE + "/receive" -> {
-                return receive(scope, route, call);
+                reject(holder.checkRead()); return receive(scope, route, call);
             }
             default -> throw denied("this route");
         }
         checkParameters(scope, call.query());
-        // A write would create a missing topic.
-        return posts && topic != null && !scope.operations().contains(Operation.CREATE)
-                ? cluster.withTopic(call, existing -> route.handler().handle(call))
-                : route.handler().handle(call);
-    }
+        if (topic == null) { return route.handler().handle(call); }
+Operation operation = Dispatcher.KEY_READS.contains(route.template()) ? Operation.READ : operation(route);
+if (operation == Operation.READ || operation == Operation.DELETE) {
+reject(operation == Operation.READ ? holder.checkRead() : holder.tryChangeTopic());
+return route.handler().handle(call);
+}
+Call write = call.withContent(() -> call.content().get().thenApply(body -> {
+reject(holder.tryWrite(body.available()));
+return body; }));
+if (isStream && posts) { return route.handler().handle(write); }
+// The other writes can create a missing topic.
+return scope.operations().contains(Operation.CREATE)
+? exists(call, topic).thenCompose(exists -> {
+if (!exists) { reject(holder.tryChangeTopic()); }
+return route.handler().handle(write); })
+: cluster.withTopic(call, existing -> route.handler().handle(write));
+}
+
+/** Completes on the event loop if the caller runs there, but does not read the disk there. */
+private CompletableFuture<Boolean> exists(Call call, String topic) {
+ClusterImage image = cluster.image();
+return image.hasTopicFiles() && !image.isTopicInMemory(topic) && call.request().peer().loop().inEventLoop()
+? CompletableFuture.supplyAsync(() -> image.topic(topic), call.client().executor()).thenApplyAsync(Optional::isPresent, call.client().eventLoop())
+: CompletableFuture.completedFuture(image.topic(topic).isPresent());
+}
+
+private static void reject(Optional<HolderQuotas.Excess> excess) {
+if (excess.isPresent()) {
+throw new HttpError(HttpResponseStatus.TOO_MANY_REQUESTS, Errors.THROTTLING_QUOTA_EXCEEDED.name(), excess.get().message())
+.with("retry-after", Long.toString(excess.get().waitMs() / 1000 + 1));
+}}
 
     private static Operation operation(Route route) {
         return switch (route.method()) {
@@ -110,14 +142,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics) {
             require(scope, Operation.READ, topic, Optional.empty());
             body.reset();
             return route.handler()
-                    .handle(new Call(
-                            call.request(),
-                            call.path(),
-                            call.query(),
-                            call.client(),
-                            call.memory(),
-                            () -> CompletableFuture.completedFuture(body),
-                            call.longPoll()));
+                    .handle(call.withContent(() -> CompletableFuture.completedFuture(body)));
         });
     }
 

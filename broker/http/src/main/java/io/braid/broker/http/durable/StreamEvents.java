@@ -1,5 +1,6 @@
 package io.braid.broker.http.durable;
 
+import java.util.concurrent.TimeUnit;
 import io.braid.broker.http.EventStream;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -86,7 +87,10 @@ final class StreamEvents {
 
     private void next() {
         long nowMs = runtime.monotonicMs();
-        if (nowMs < renewAtMs) {
+        long pauseMs = Math.min(call.client().readPauseMs(), renewAtMs - nowMs);
+if (pauseMs > 0 && !stream.closed()) {
+call.request().peer().loop().schedule(this::next, pauseMs, TimeUnit.MILLISECONDS);
+} else if (nowMs < renewAtMs) {
             then(subscription.next(renewAtMs - nowMs), page -> page.ifPresentOrElse(this::onPage, this::next));
         } else {
             renewAtMs = nowMs + source.limitWaitMs(HEARTBEAT_MS);

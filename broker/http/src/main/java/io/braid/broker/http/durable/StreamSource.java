@@ -130,7 +130,7 @@ return subscription;
      *
      * @param resumes false if the reader starts at the oldest retained data
      */
-    Chunk chunk(Page page, boolean resumes) {
+    Chunk chunk(Page page, boolean resumes) { call.client().onRead(page::sizeInBytes);
         if (page.closedAt() >= 0) {
             finalOffset = page.closedAt();
         }

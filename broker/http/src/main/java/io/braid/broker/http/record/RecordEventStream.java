@@ -91,7 +91,9 @@ final class RecordEventStream {
     }
 
     private void next() {
-        if (!stream.closed()) {
+if (stream.closed()) { return; }
+long pauseMs = client.readPauseMs();
+if (pauseMs > 0) { retryAfter(pauseMs); } else {
             var unused = CompletableFuture.completedFuture(feed)
                     .thenCompose(open -> open.next(memory::resize))
                     .whenComplete(this::onResult);
