@@ -29,11 +29,7 @@ final class Http2Switch extends ByteToMessageDecoder {
     /** The estimated heap of the codec and its header tables. */
     private static final int CODEC_BYTES = 8 << 10;
 
-    /** Netty's default of 200 in 30 s is too low for a proxy, which resets a stream for each browser that leaves. */
-    private static final int MAX_RESETS_PER_SECOND = 2 * HttpLimits.MAX_HTTP2_STREAMS;
-
-    /** No budget covers the acknowledgments that a client leaves unread, so they may use about as much as the codec. */
-    private static final int MAX_UNSENT_CONTROL_FRAMES = 64;
+    
 
     private final HttpPort port;
     private final OpenConnections connections;
@@ -57,9 +53,9 @@ final class Http2Switch extends ByteToMessageDecoder {
                     .initialSettings(new Http2Settings()
                             .maxConcurrentStreams(HttpLimits.MAX_HTTP2_STREAMS)
                             .maxHeaderListSize(HttpLimits.MAX_HEADER_BYTES))
-                    .decoderEnforceMaxRstFramesPerWindow(MAX_RESETS_PER_SECOND, 1)
-                    .encoderEnforceMaxRstFramesPerWindow(MAX_RESETS_PER_SECOND, 1)
-                    .encoderEnforceMaxQueuedControlFrames(MAX_UNSENT_CONTROL_FRAMES)
+                    .decoderEnforceMaxRstFramesPerWindow(HttpLimits.MAX_RESETS_PER_SECOND, 1)
+                    .encoderEnforceMaxRstFramesPerWindow(HttpLimits.MAX_RESETS_PER_SECOND, 1)
+                    .encoderEnforceMaxQueuedControlFrames(HttpLimits.MAX_UNSENT_CONTROL_FRAMES)
                     .gracefulShutdownTimeoutMillis(0)
                     .build();
             pipeline.addLast(codec, new Http2MultiplexHandler(new Streams()), new IdleTimeout(codec.connection()));

@@ -78,6 +78,8 @@ final class FuzzedNode implements AutoCloseable {
                 raft.listener=127.0.0.1:0
                 inter.broker.listener=127.0.0.1:0
                 admin.listener=127.0.0.1:0
+                stream.listener=127.0.0.1:0
+                stream.long.poll.timeout.ms=20
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
                 sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER
                 delegation.token.secret.key=key
@@ -109,7 +111,9 @@ final class FuzzedNode implements AutoCloseable {
         return port("admin", 0);
     }
 
-    private int port(String name, int index) {
+    int streamPort() { return port("stream", 0); }
+
+private int port(String name, int index) {
         String address = readyLine.replaceAll(".* " + name + "=(\\S+) .*", "$1").split(",", -1)[index];
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }

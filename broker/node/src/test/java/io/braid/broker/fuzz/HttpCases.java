@@ -1,5 +1,9 @@
 package io.braid.broker.fuzz;
 
+import java.security.GeneralSecurityException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.Optional;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -21,7 +25,10 @@ final class HttpCases {
     private static final String RECORDS = "/v1/topics/{topic}/records";
     private static final Duration SHORT_WAIT = Duration.ofMillis(100);
 
-    private record Operation(String method, String route) {}
+    private static final Pattern DATA_ROUTE = Pattern.compile(".*/(records|keys|history|latest|receive|acknowledge).*");
+private static final Pattern NEXT_OFFSET = Pattern.compile("stream-next-offset: (\\S+)");
+
+private record Operation(String method, String route) {}
 
     private final FuzzedNode node;
     private final Resources resources;
@@ -60,14 +67,38 @@ final class HttpCases {
         run(choices, new Operation("GET", RECORDS));
     }
 
-    private void run(Choices choices, Operation operation) throws IOException {
-        byte[] valid = new HttpRequests(description, choices, resources).next(operation.method(), operation.route());
-        boolean mutated = choices.oneIn(12);
+    /** Sends one data request to {@code stream.listener}, and then the requests of one Durable Stream's life. */
+void stream(Choices choices) throws IOException, GeneralSecurityException {
+Operation operation = choices.pick(operations.stream().filter(one -> DATA_ROUTE.matcher(one.route()).matches()).toList());
+send(choices, node.streamPort(), "stream.listener " + operation.route(), withToken(choices).next(operation.method(), operation.route()));
+String stream = User.PREFIX.replace('.', '/') + "stream" + choices.below(5);
+String offset = "-1";
+for (String method : List.of("PUT", "POST", "GET", choices.pick("HEAD", "DELETE", "DELETE"))) {
+byte[] request = withToken(choices).durable(method, stream, offset);
+Matcher next = NEXT_OFFSET.matcher(send(choices, node.streamPort(), method + " /v1/stream", request));
+offset = next.find() ? next.group(1) : offset;
+}}
+
+private HttpRequests withToken(Choices choices) throws GeneralSecurityException {
+choices.nextMessage(!choices.oneIn(4));
+String token = Tokens.forStreams(choices);
+choices.nextMessage(false);
+return new HttpRequests(description, choices, resources, Optional.of(token));
+}
+
+private void run(Choices choices, Operation operation) throws IOException {
+byte[] valid = new HttpRequests(description, choices, resources, Optional.empty()).next(operation.method(), operation.route());
+send(choices, node.httpPort(), operation.method() + " " + operation.route(), valid);
+}
+
+/** Returns the start of the response, which is empty if there is none. */
+private String send(Choices choices, int port, String name, byte[] valid) throws IOException {
+boolean mutated = choices.oneIn(12);
         byte[] request = mutated ? Mutations.mutate(choices, valid) : valid;
-        String name = operation.method() + " " + operation.route();
+        
         findings.onInput(() -> new String(request, ISO_8859_1));
         String status = "";
-        try (Socket socket = FuzzedNode.connect(node.httpPort())) {
+        try (Socket socket = FuzzedNode.connect(port)) {
             try {
                 // A mutated request may be incomplete, in which case the node waits for the rest.
                 status = exchange(socket, request, mutated ? SHORT_WAIT : FuzzedNode.TIMEOUT);
@@ -82,7 +113,7 @@ final class HttpCases {
         if (status.startsWith("500")) {
             findings.add(name + " returned status 500", status);
         }
-        coverage.add(name, status.startsWith("2"));
+        coverage.add(name, status.startsWith("2")); return status;
     }
 
     /** Returns the start of the response, from the status code on. */

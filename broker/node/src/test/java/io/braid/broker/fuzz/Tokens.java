@@ -1,5 +1,7 @@
 package io.braid.broker.fuzz;
 
+import javax.crypto.spec.SecretKeySpec;
+import javax.crypto.Mac;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -14,11 +16,13 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 
-/** Generates OAuth tokens. Most have a valid signature, so that the node goes on to read their claims. */
+/** Generates OAuth tokens and stream tokens. Most have a valid signature, so that the node goes on to read their claims. */
 final class Tokens {
     private static final KeyPair KEY = createKey();
 
-    private Tokens() {}
+    private static final String STREAM_SECRET = "0123456789abcdef".repeat(2);
+
+private Tokens() {}
 
     private static KeyPair createKey() {
         try {
@@ -30,7 +34,7 @@ final class Tokens {
         }
     }
 
-    /** Writes the public key to a file in the directory, and returns the settings that make a node trust it. */
+    /** Writes the keys to files in the directory, and returns the settings that make a node trust them. */
     static String nodeSettings(Path directory) throws IOException {
         RSAPublicKey key = (RSAPublicKey) KEY.getPublic();
         Path file = Files.writeString(
@@ -38,7 +42,8 @@ final class Tokens {
                 "{\"keys\":[{\"kty\":\"RSA\",\"kid\":\"signer\",\"n\":\""
                         + base64(key.getModulus().toByteArray()) + "\",\"e\":\""
                         + base64(key.getPublicExponent().toByteArray()) + "\"}]}");
-        return "sasl.oauthbearer.jwks.endpoint.url=" + file.toUri()
+        Path streamKeys = Files.writeString(directory.resolve("stream.keys"), "app " + STREAM_SECRET + " " + User.WEB.login());
+return "stream.token.keys.file=" + streamKeys + "\nsasl.oauthbearer.jwks.endpoint.url=" + file.toUri()
                 + "\nsasl.oauthbearer.expected.audience=braid\nsasl.oauthbearer.expected.issuer=fuzzer\n";
     }
 
@@ -61,7 +66,22 @@ final class Tokens {
         return signed + "." + choices.string(base64(signature.sign()));
     }
 
-    private static String base64(byte[] bytes) {
+    static String forStreams(Choices choices) throws GeneralSecurityException {
+JsonValues json = new JsonValues(choices);
+String header = json.object(List.of("alg", json.string("HS256"), "kid", json.string("app")));
+String claims = json.object(List.of(
+"operations", "[\"read\",\"write\",\"delete\"," + json.string("create") + "]",
+"prefix", json.string(User.PREFIX),
+choices.oneIn(8) ? "keys" : choices.pick("topics", "groups"), json.array(json.string(User.PREFIX + "group0")),
+"sub", json.string("holder" + choices.below(100)),
+"exp", json.number(Instant.now().getEpochSecond() + 600)));
+String signed = base64(OddStrings.encode(header)) + "." + base64(OddStrings.encode(claims));
+Mac mac = Mac.getInstance("HmacSHA256");
+mac.init(new SecretKeySpec(STREAM_SECRET.getBytes(UTF_8), mac.getAlgorithm()));
+return signed + "." + choices.string(base64(mac.doFinal(signed.getBytes(UTF_8))));
+}
+
+private static String base64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 }

@@ -501,7 +501,7 @@ assertThat(sendAs("app", "hal", "POST", stream, "1").status()).isEqualTo(204);
 void holderLeavesMostOfItsIssuersQuotaToOthers() throws Exception {
 String stream = "/v1/stream/held/rated";
 sendAs("carol", "owner", "PUT", stream, '"' + "x".repeat(100_000) + '"');
-administer(QUOTA);
+administer("PATCH", "/v1/quotas", "{'entity':{'user':'carol'},'limits':{'consumer_byte_rate':150000}}");
 
 for (String read : List.of(stream, "/v1/topics/held.rated/records?value=absent")) {
 await().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> assertExceeds(sendAs("carol", read, "GET", read, ""), "consumer_byte_rate"));

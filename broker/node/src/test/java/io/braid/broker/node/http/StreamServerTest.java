@@ -123,7 +123,8 @@ class StreamServerTest {
     }
 
     @Test
-    void unreadControlFramesCloseOnlyTheirConnection() throws Exception {
+    @Limit(kind = Limit.Kind.INPUT, of = "Unread control frames on one HTTP/2 connection", value = HttpLimits.MAX_UNSENT_CONTROL_FRAMES, unit = "frames", error = "the connection is closed")
+void unreadControlFramesCloseOnlyTheirConnection() throws Exception {
         Socket other = sendHttp2("/v1/admit", 1);
         Exchange waiting = exchanges.take();
         Socket stalled = sendHttp2("/v1/admit", 1);
