@@ -1,10 +1,8 @@
 package io.braid.broker;
 
-import io.braid.broker.config.ConfigKey;
-import io.braid.broker.quota.QuotaAccounts;
-import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.authentication.DeletedTokenOwners;
 import io.braid.broker.authentication.ScramUsers;
+import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.StreamKeys;
 import io.braid.broker.http.StreamServer;
 import io.braid.broker.http.api.AllowedOrigins;
@@ -13,6 +11,8 @@ import io.braid.broker.http.api.StreamApi;
 import io.braid.broker.http.api.TokenGuard;
 import io.braid.broker.http.durable.StreamPath;
 import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.quota.HolderQuotas;
+import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.token.IssuerKeyFile;
 import io.braid.broker.token.TokenVerifier;
 import io.braid.protocol.Principal;
@@ -49,8 +49,10 @@ final class StreamListener implements AutoCloseable {
     }
 
     void open(HttpInterface http, ListenerSecurity security, QuotaAccounts quotas) throws IOException {
-        TokenGuard guard =
-                new TokenGuard(new Cluster(node.id(), node.metadata(), node.authorizer()), StreamPath::topic, new HolderQuotas(quotas, budget(StreamKeys.HOLDER_TOPICS), budget(StreamKeys.HOLDER_BYTES)));
+        TokenGuard guard = new TokenGuard(
+                new Cluster(node.id(), node.metadata(), node.authorizer()),
+                StreamPath::topic,
+                new HolderQuotas(quotas, budget(StreamKeys.HOLDER_TOPICS), budget(StreamKeys.HOLDER_BYTES)));
         StreamApi api = new StreamApi(
                 http.data(),
                 http.dispatcher(),
@@ -71,9 +73,11 @@ final class StreamListener implements AutoCloseable {
         gauges.bind(NodeGauges.Level.STREAM_MEMORY_LIMIT, () -> memoryBytes);
     }
 
-    private HolderQuotas.Budget budget(ConfigKey<Long> key) { return new HolderQuotas.Budget(key.name(), node.values().get(key)); }
+    private HolderQuotas.Budget budget(ConfigKey<Long> key) {
+        return new HolderQuotas.Budget(key.name(), node.values().get(key));
+    }
 
-private Optional<TokenVerifier> tokens() throws IOException {
+    private Optional<TokenVerifier> tokens() throws IOException {
         String file = node.values().get(StreamKeys.TOKEN_KEYS_FILE);
         if (file.isEmpty()) {
             return Optional.empty();

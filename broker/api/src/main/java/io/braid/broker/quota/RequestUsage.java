@@ -1,6 +1,5 @@
 package io.braid.broker.quota;
 
-import java.util.OptionalLong;
 import io.braid.broker.quota.QuotaAccounts.Account;
 import io.braid.protocol.keys.KeyRecord;
 import io.braid.protocol.keys.ReadKeysResponse;
@@ -8,6 +7,7 @@ import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -138,10 +138,10 @@ final class RequestUsage {
         } else if (mutations != null) {
             waitMs = Math.max(waitMs, settleMutations(response));
         } else {
-OptionalLong fetched = fetchedBytes(response);
-waitMs = fetched.isPresent() ? Math.max(waitMs, fetchWaitMs(fetched.getAsLong())) : waitMs;
-}
-if (waitMs > 0) {
+            OptionalLong fetched = fetchedBytes(response);
+            waitMs = fetched.isPresent() ? Math.max(waitMs, fetchWaitMs(fetched.getAsLong())) : waitMs;
+        }
+        if (waitMs > 0) {
             ThrottleTime.set(response, (int) waitMs);
             request.muteAfterResponse((int) Math.min(waitMs, MAX_FIXED_WAIT_MS));
         }
@@ -171,14 +171,22 @@ if (waitMs > 0) {
     }
 
     /** Returns the size of the records in a response, or empty if its request reads none. */
-static OptionalLong fetchedBytes(ApiMessage response) {
-if (response instanceof FetchResponseData fetched) { return OptionalLong.of(bytes(fetched)); }
-if (response instanceof ScanFetchResponse scanned) { return OptionalLong.of(bytes(scanned)); }
-if (response instanceof ReadKeysResponse found) { return OptionalLong.of(bytes(found)); }
-return response instanceof ShareFetchResponseData fetched ? OptionalLong.of(bytes(fetched)) : OptionalLong.empty();
-}
+    static OptionalLong fetchedBytes(ApiMessage response) {
+        if (response instanceof FetchResponseData fetched) {
+            return OptionalLong.of(bytes(fetched));
+        }
+        if (response instanceof ScanFetchResponse scanned) {
+            return OptionalLong.of(bytes(scanned));
+        }
+        if (response instanceof ReadKeysResponse found) {
+            return OptionalLong.of(bytes(found));
+        }
+        return response instanceof ShareFetchResponseData fetched
+                ? OptionalLong.of(bytes(fetched))
+                : OptionalLong.empty();
+    }
 
-private static long bytes(ScanFetchResponse response) {
+    private static long bytes(ScanFetchResponse response) {
         return response.results().stream()
                 .flatMap(result -> result.shards().stream())
                 .mapToLong(shard -> shard.batches().sizeInBytes())

@@ -46,16 +46,31 @@ public final class StreamKeys {
             "ms",
             "The time for which a long poll of the Durable Streams protocol waits for data before it returns 204.");
 
-    public static final ConfigKey<Long> HOLDER_TOPICS = key("stream.holder.topics.per.hour", ConfigType.longInteger(1, Long.MAX_VALUE), "10000", "topics per hour",
-"The number of topics that one holder of signed tokens may create or delete through each broker. The holder may use an hour's budget in one burst.");
+    public static final ConfigKey<Long> HOLDER_TOPICS = key(
+            "stream.holder.topics.per.hour",
+            ConfigType.longInteger(1, Long.MAX_VALUE),
+            "10000",
+            "topics per hour",
+            "The number of topics that one holder of signed tokens may create or delete through each broker. The holder may use an hour's budget in one burst.");
 
-public static final ConfigKey<Long> HOLDER_BYTES = key("stream.holder.bytes.per.hour", ConfigType.longInteger(1, Long.MAX_VALUE), "4294967296", "bytes per hour",
-"The size of the request bodies that one holder of signed tokens may write through each broker. The holder may use an hour's budget in one burst.");
+    public static final ConfigKey<Long> HOLDER_BYTES = key(
+            "stream.holder.bytes.per.hour",
+            ConfigType.longInteger(1, Long.MAX_VALUE),
+            "4294967296",
+            "bytes per hour",
+            "The size of the request bodies that one holder of signed tokens may write through each broker. The holder may use an hour's budget in one burst.");
 
-private StreamKeys() {}
+    private StreamKeys() {}
 
     static List<ConfigKey<?>> all() {
-        return List.of(LISTENER, ALLOWED_ORIGINS, TOKEN_KEYS_FILE, MEMORY_PERCENT, LONG_POLL_TIMEOUT_MS, HOLDER_TOPICS, HOLDER_BYTES);
+        return List.of(
+                LISTENER,
+                ALLOWED_ORIGINS,
+                TOKEN_KEYS_FILE,
+                MEMORY_PERCENT,
+                LONG_POLL_TIMEOUT_MS,
+                HOLDER_TOPICS,
+                HOLDER_BYTES);
     }
 
     /** Returns an origin as browsers send it: in lower case, and without a default port or a final slash. */

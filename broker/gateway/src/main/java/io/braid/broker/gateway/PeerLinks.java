@@ -200,7 +200,10 @@ final class PeerLinks {
             super(message);
         }
 
-/** Has no stack trace, because every held request fails this way several times per second. */
-@Override public synchronized Throwable fillInStackTrace() { return this; }
+        /** Has no stack trace, because every held request fails this way several times per second. */
+        @Override
+        public synchronized Throwable fillInStackTrace() {
+            return this;
+        }
     }
 }

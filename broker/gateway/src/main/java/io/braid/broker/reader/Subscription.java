@@ -54,7 +54,8 @@ public final class Subscription implements AutoCloseable {
     private long deliveredSinceMs;
     private int deliveredFromEpoch;
     private long queuedBytes;
-    private long chargedBytes; private long filteredBytes;
+    private long chargedBytes;
+    private long filteredBytes;
     private boolean fetching;
     private int rounds;
     private int pauseMs;
@@ -103,12 +104,13 @@ public final class Subscription implements AutoCloseable {
     }
 
     /** Goes live without a fetch. Call it first, and only if the leaders have just confirmed the positions as their logs' ends. */
-public void startAtEnd() {
-for (int i = behind.nextSetBit(0); i >= 0; i = behind.nextSetBit(i + 1)) {
-behind.set(i, !tails[i].tryJoin(positionOf(i), true));
-}}
+    public void startAtEnd() {
+        for (int i = behind.nextSetBit(0); i >= 0; i = behind.nextSetBit(i + 1)) {
+            behind.set(i, !tails[i].tryJoin(positionOf(i), true));
+        }
+    }
 
-/** Returns the latest page, or its unread rest, to the queue. */
+    /** Returns the latest page, or its unread rest, to the queue. */
     public void putBack(Page page) {
         if (failure == null) {
             Position before = page.truncated()
@@ -300,15 +302,22 @@ behind.set(i, !tails[i].tryJoin(positionOf(i), true));
     }
 
     private Page filter(Page page) {
-if (key.isEmpty() || page.records().isEmpty()) { return page; }
-Page selected = page.select(page.from(), Tail.candidates(page, key.get()));
-filteredBytes += page.sizeInBytes() - selected.sizeInBytes();
-return selected; }
+        if (key.isEmpty() || page.records().isEmpty()) {
+            return page;
+        }
+        Page selected = page.select(page.from(), Tail.candidates(page, key.get()));
+        filteredBytes += page.sizeInBytes() - selected.sizeInBytes();
+        return selected;
+    }
 
-/** Returns and resets the size of other keys' records that this reader has fetched for itself. */
-public long takeFilteredBytes() { long bytes = filteredBytes; filteredBytes = 0; return bytes; }
+    /** Returns and resets the size of other keys' records that this reader has fetched for itself. */
+    public long takeFilteredBytes() {
+        long bytes = filteredBytes;
+        filteredBytes = 0;
+        return bytes;
+    }
 
-private void enqueue(int index, Page page) {
+    private void enqueue(int index, Page page) {
         queue.add(new Queued(page, positionOf(index), nowMs()));
         queuedBytes += page.heapBytes();
         moveTo(index, page.nextPosition());

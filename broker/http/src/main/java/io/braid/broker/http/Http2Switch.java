@@ -29,8 +29,6 @@ final class Http2Switch extends ByteToMessageDecoder {
     /** The estimated heap of the codec and its header tables. */
     private static final int CODEC_BYTES = 8 << 10;
 
-    
-
     private final HttpPort port;
     private final OpenConnections connections;
 

@@ -66,12 +66,12 @@ public final class HttpLimits {
     public static final int MAX_HTTP2_STREAMS = 1000;
 
     /** Netty's default of 200 in 30 s is too low for a proxy, which resets a stream for each browser that leaves. */
-public static final int MAX_RESETS_PER_SECOND = 2 * MAX_HTTP2_STREAMS;
+    public static final int MAX_RESETS_PER_SECOND = 2 * MAX_HTTP2_STREAMS;
 
-/** No budget covers the HTTP/2 acknowledgments that a client leaves unread, so they may use about as much as the codec. */
-public static final int MAX_UNSENT_CONTROL_FRAMES = 64;
+    /** No budget covers the HTTP/2 acknowledgments that a client leaves unread, so they may use about as much as the codec. */
+    public static final int MAX_UNSENT_CONTROL_FRAMES = 64;
 
-/** The share of the stream listener's request memory that one holder of tokens may use. */
+    /** The share of the stream listener's request memory that one holder of tokens may use. */
     public static final int HOLDER_PERCENT = 5;
 
     /** The share of each global limit that one authenticated user may hold. */

@@ -43,7 +43,8 @@ record HttpPort(
     Channel bind(
             NodeRuntime runtime,
             InetSocketAddress address,
-            EventLoopGroup acceptor, EventLoopGroup loops,
+            EventLoopGroup acceptor,
+            EventLoopGroup loops,
             Function<EventExecutor, OpenConnections> connections)
             throws IOException {
         ChannelFuture bound = new ServerBootstrap()

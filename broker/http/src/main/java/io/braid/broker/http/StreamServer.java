@@ -24,8 +24,8 @@ public final class StreamServer implements AutoCloseable {
 
     private final NodeRuntime runtime;
     private final EventLoopGroup loops;
-/** A busy event loop accepts only 16 connections per pass, which is too slow for the readers of a failed node. */
-private final EventLoopGroup acceptLoop;
+    /** A busy event loop accepts only 16 connections per pass, which is too slow for the readers of a failed node. */
+    private final EventLoopGroup acceptLoop;
 
     private final DescriptorBudget descriptors;
     private final Map<EventExecutor, OpenConnections> connections = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ private final EventLoopGroup acceptLoop;
         this.runtime = runtime;
         this.descriptors = descriptors;
         this.acceptLoop = runtime.eventLoops("stream-acceptor", 1);
-this.loops = runtime.eventLoops("stream-network", threads);
+        this.loops = runtime.eventLoops("stream-network", threads);
         loops.forEach(loop -> connections.put(loop, OpenConnections.ofStreams(idleBytes / threads, descriptors)));
     }
 
@@ -66,6 +66,6 @@ this.loops = runtime.eventLoops("stream-network", threads);
             connections.forEach((loop, open) -> loop.submit(open::closeAll).awaitUninterruptibly(CLOSE_MS));
         }
         acceptLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
-loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
+        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(CLOSE_MS);
     }
 }

@@ -24,7 +24,13 @@ class FuzzTest {
         fuzzer.run(0, (caseNumber, steady) -> caseNumber < CASES);
 
         assertEquals(List.of(), findings.reports());
-        for (String target : List.of("PRODUCE", "METADATA", "GET /v1/topics/{topic}/records", "POST /v1/stream", "GET /v1/stream", "configuration file")) {
+        for (String target : List.of(
+                "PRODUCE",
+                "METADATA",
+                "GET /v1/topics/{topic}/records",
+                "POST /v1/stream",
+                "GET /v1/stream",
+                "configuration file")) {
             assertTrue(
                     fuzzer.coverage().accepted(target) > 0,
                     "no input got past validation: " + target + " in " + fuzzer.coverage());

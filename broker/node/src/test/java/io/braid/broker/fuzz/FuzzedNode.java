@@ -111,9 +111,11 @@ final class FuzzedNode implements AutoCloseable {
         return port("admin", 0);
     }
 
-    int streamPort() { return port("stream", 0); }
+    int streamPort() {
+        return port("stream", 0);
+    }
 
-private int port(String name, int index) {
+    private int port(String name, int index) {
         String address = readyLine.replaceAll(".* " + name + "=(\\S+) .*", "$1").split(",", -1)[index];
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }

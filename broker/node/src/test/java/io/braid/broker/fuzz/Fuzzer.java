@@ -83,7 +83,10 @@ final class Fuzzer {
                             http.read(new Choices(seed, number));
                         }
                         case 15, 16, 17 -> http.run(choices);
-                        case 18, 19 -> { files.run(choices); http.stream(new Choices(seed, number)); }
+                        case 18, 19 -> {
+                            files.run(choices);
+                            http.stream(new Choices(seed, number));
+                        }
                         default -> kafka.single(choices, number / 20 * 10 + slot);
                     }
                 } catch (IOException | ExecutionException e) {

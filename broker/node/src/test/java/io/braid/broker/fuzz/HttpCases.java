@@ -1,9 +1,5 @@
 package io.braid.broker.fuzz;
 
-import java.security.GeneralSecurityException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.Optional;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,11 +9,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Sends generated HTTP requests, each on a new connection, and checks their status. Owned by the fuzzing thread. */
@@ -26,9 +26,9 @@ final class HttpCases {
     private static final Duration SHORT_WAIT = Duration.ofMillis(100);
 
     private static final Pattern DATA_ROUTE = Pattern.compile(".*/(records|keys|history|latest|receive|acknowledge).*");
-private static final Pattern NEXT_OFFSET = Pattern.compile("stream-next-offset: (\\S+)");
+    private static final Pattern NEXT_OFFSET = Pattern.compile("stream-next-offset: (\\S+)");
 
-private record Operation(String method, String route) {}
+    private record Operation(String method, String route) {}
 
     private final FuzzedNode node;
     private final Resources resources;
@@ -68,34 +68,42 @@ private record Operation(String method, String route) {}
     }
 
     /** Sends one data request to {@code stream.listener}, and then the requests of one Durable Stream's life. */
-void stream(Choices choices) throws IOException, GeneralSecurityException {
-Operation operation = choices.pick(operations.stream().filter(one -> DATA_ROUTE.matcher(one.route()).matches()).toList());
-send(choices, node.streamPort(), "stream.listener " + operation.route(), withToken(choices).next(operation.method(), operation.route()));
-String stream = User.PREFIX.replace('.', '/') + "stream" + choices.below(5);
-String offset = "-1";
-for (String method : List.of("PUT", "POST", "GET", choices.pick("HEAD", "DELETE", "DELETE"))) {
-byte[] request = withToken(choices).durable(method, stream, offset);
-Matcher next = NEXT_OFFSET.matcher(send(choices, node.streamPort(), method + " /v1/stream", request));
-offset = next.find() ? next.group(1) : offset;
-}}
+    void stream(Choices choices) throws IOException, GeneralSecurityException {
+        Operation operation = choices.pick(operations.stream()
+                .filter(one -> DATA_ROUTE.matcher(one.route()).matches())
+                .toList());
+        send(
+                choices,
+                node.streamPort(),
+                "stream.listener " + operation.route(),
+                withToken(choices).next(operation.method(), operation.route()));
+        String stream = User.PREFIX.replace('.', '/') + "stream" + choices.below(5);
+        String offset = "-1";
+        for (String method : List.of("PUT", "POST", "GET", choices.pick("HEAD", "DELETE", "DELETE"))) {
+            byte[] request = withToken(choices).durable(method, stream, offset);
+            Matcher next = NEXT_OFFSET.matcher(send(choices, node.streamPort(), method + " /v1/stream", request));
+            offset = next.find() ? next.group(1) : offset;
+        }
+    }
 
-private HttpRequests withToken(Choices choices) throws GeneralSecurityException {
-choices.nextMessage(!choices.oneIn(4));
-String token = Tokens.forStreams(choices);
-choices.nextMessage(false);
-return new HttpRequests(description, choices, resources, Optional.of(token));
-}
+    private HttpRequests withToken(Choices choices) throws GeneralSecurityException {
+        choices.nextMessage(!choices.oneIn(4));
+        String token = Tokens.forStreams(choices);
+        choices.nextMessage(false);
+        return new HttpRequests(description, choices, resources, Optional.of(token));
+    }
 
-private void run(Choices choices, Operation operation) throws IOException {
-byte[] valid = new HttpRequests(description, choices, resources, Optional.empty()).next(operation.method(), operation.route());
-send(choices, node.httpPort(), operation.method() + " " + operation.route(), valid);
-}
+    private void run(Choices choices, Operation operation) throws IOException {
+        byte[] valid = new HttpRequests(description, choices, resources, Optional.empty())
+                .next(operation.method(), operation.route());
+        send(choices, node.httpPort(), operation.method() + " " + operation.route(), valid);
+    }
 
-/** Returns the start of the response, which is empty if there is none. */
-private String send(Choices choices, int port, String name, byte[] valid) throws IOException {
-boolean mutated = choices.oneIn(12);
+    /** Returns the start of the response, which is empty if there is none. */
+    private String send(Choices choices, int port, String name, byte[] valid) throws IOException {
+        boolean mutated = choices.oneIn(12);
         byte[] request = mutated ? Mutations.mutate(choices, valid) : valid;
-        
+
         findings.onInput(() -> new String(request, ISO_8859_1));
         String status = "";
         try (Socket socket = FuzzedNode.connect(port)) {
@@ -113,7 +121,8 @@ boolean mutated = choices.oneIn(12);
         if (status.startsWith("500")) {
             findings.add(name + " returned status 500", status);
         }
-        coverage.add(name, status.startsWith("2")); return status;
+        coverage.add(name, status.startsWith("2"));
+        return status;
     }
 
     /** Returns the start of the response, from the status code on. */

@@ -1,6 +1,5 @@
 package io.braid.broker.fuzz;
 
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.config.ConfigKey;
 import io.braid.protocol.message.ByteWriter;
@@ -10,6 +9,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Generates one HTTP request for an operation of the OpenAPI description or of the Durable Streams protocol. */
 final class HttpRequests {
@@ -17,9 +17,11 @@ final class HttpRequests {
     private final Choices choices;
     private final Resources resources;
     private final JsonValues json;
-    private final String topic; private final Optional<String> token;
+    private final String topic;
+    private final Optional<String> token;
 
-    HttpRequests(JsonNode description, Choices choices, Resources resources, Optional<String> token) { this.token = token;
+    HttpRequests(JsonNode description, Choices choices, Resources resources, Optional<String> token) {
+        this.token = token;
         this.description = description;
         this.choices = choices;
         this.resources = resources;
@@ -64,29 +66,38 @@ final class HttpRequests {
     }
 
     /** Generates a request of the Durable Streams protocol, which may continue at the offset of an earlier response. */
-byte[] durable(String method, String stream, String offset) {
-List<String> headers = commonHeaders();
-if (choices.oneIn(3)) {
-headers.add(choices.pick("Stream-Seq: " + choices.string(number()), "Stream-TTL: " + choices.string(number()),
-"Stream-Expires-At: " + choices.string(time()), "Stream-Closed: " + choices.string("true"), "Last-Event-ID: " + choices.string(offset)));
-}
-if (choices.oneIn(3)) {
-for (String name : List.of("Id", "Epoch", "Seq")) { headers.add("Producer-" + name + ": " + choices.string(number())); }
-}
-String query = "?offset=" + escape(choices.string(choices.pick("-1", "now", offset)))
-+ "&live=" + escape(choices.string(choices.pick("false", "sse", "long-poll"))) + "&cursor=" + escape(choices.string(number()));
-String body = method.equals("PUT") || method.equals("POST") ? json.array(json.string("text")) : "";
-return assemble(method + " /v1/stream/" + rarelyOdd(stream) + query + " HTTP/1.1", headers, OddStrings.encode(body));
-}
+    byte[] durable(String method, String stream, String offset) {
+        List<String> headers = commonHeaders();
+        if (choices.oneIn(3)) {
+            headers.add(choices.pick(
+                    "Stream-Seq: " + choices.string(number()),
+                    "Stream-TTL: " + choices.string(number()),
+                    "Stream-Expires-At: " + choices.string(time()),
+                    "Stream-Closed: " + choices.string("true"),
+                    "Last-Event-ID: " + choices.string(offset)));
+        }
+        if (choices.oneIn(3)) {
+            for (String name : List.of("Id", "Epoch", "Seq")) {
+                headers.add("Producer-" + name + ": " + choices.string(number()));
+            }
+        }
+        String query = "?offset=" + escape(choices.string(choices.pick("-1", "now", offset))) + "&live="
+                + escape(choices.string(choices.pick("false", "sse", "long-poll"))) + "&cursor="
+                + escape(choices.string(number()));
+        String body = method.equals("PUT") || method.equals("POST") ? json.array(json.string("text")) : "";
+        return assemble(
+                method + " /v1/stream/" + rarelyOdd(stream) + query + " HTTP/1.1", headers, OddStrings.encode(body));
+    }
 
-private List<String> commonHeaders() {
+    private List<String> commonHeaders() {
         String credentials = choices.oneIn(15)
                 ? choices.string(User.GUEST.login()) + ":" + choices.string(User.PASSWORD)
                 : User.WEB.login() + ":" + User.PASSWORD;
         List<String> headers = new ArrayList<>(List.of(
                 "Host: " + rarelyOdd("127.0.0.1"),
                 "Authorization: "
-                        + rarelyOdd(token.map("Bearer "::concat).orElse("Basic " + Base64.getEncoder().encodeToString(OddStrings.encode(credentials)))),
+                        + rarelyOdd(token.map("Bearer "::concat)
+                                .orElse("Basic " + Base64.getEncoder().encodeToString(OddStrings.encode(credentials)))),
                 "Content-Type: " + rarelyOdd("application/json")));
         if (choices.oneIn(8)) {
             headers.add("Accept: " + choices.string("text/event-stream"));

@@ -1,7 +1,5 @@
 package io.braid.broker.fuzz;
 
-import javax.crypto.spec.SecretKeySpec;
-import javax.crypto.Mac;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -15,6 +13,8 @@ import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** Generates OAuth tokens and stream tokens. Most have a valid signature, so that the node goes on to read their claims. */
 final class Tokens {
@@ -22,7 +22,7 @@ final class Tokens {
 
     private static final String STREAM_SECRET = "0123456789abcdef".repeat(2);
 
-private Tokens() {}
+    private Tokens() {}
 
     private static KeyPair createKey() {
         try {
@@ -42,8 +42,9 @@ private Tokens() {}
                 "{\"keys\":[{\"kty\":\"RSA\",\"kid\":\"signer\",\"n\":\""
                         + base64(key.getModulus().toByteArray()) + "\",\"e\":\""
                         + base64(key.getPublicExponent().toByteArray()) + "\"}]}");
-        Path streamKeys = Files.writeString(directory.resolve("stream.keys"), "app " + STREAM_SECRET + " " + User.WEB.login());
-return "stream.token.keys.file=" + streamKeys + "\nsasl.oauthbearer.jwks.endpoint.url=" + file.toUri()
+        Path streamKeys =
+                Files.writeString(directory.resolve("stream.keys"), "app " + STREAM_SECRET + " " + User.WEB.login());
+        return "stream.token.keys.file=" + streamKeys + "\nsasl.oauthbearer.jwks.endpoint.url=" + file.toUri()
                 + "\nsasl.oauthbearer.expected.audience=braid\nsasl.oauthbearer.expected.issuer=fuzzer\n";
     }
 
@@ -67,21 +68,26 @@ return "stream.token.keys.file=" + streamKeys + "\nsasl.oauthbearer.jwks.endpoin
     }
 
     static String forStreams(Choices choices) throws GeneralSecurityException {
-JsonValues json = new JsonValues(choices);
-String header = json.object(List.of("alg", json.string("HS256"), "kid", json.string("app")));
-String claims = json.object(List.of(
-"operations", "[\"read\",\"write\",\"delete\"," + json.string("create") + "]",
-"prefix", json.string(User.PREFIX),
-choices.oneIn(8) ? "keys" : choices.pick("topics", "groups"), json.array(json.string(User.PREFIX + "group0")),
-"sub", json.string("holder" + choices.below(100)),
-"exp", json.number(Instant.now().getEpochSecond() + 600)));
-String signed = base64(OddStrings.encode(header)) + "." + base64(OddStrings.encode(claims));
-Mac mac = Mac.getInstance("HmacSHA256");
-mac.init(new SecretKeySpec(STREAM_SECRET.getBytes(UTF_8), mac.getAlgorithm()));
-return signed + "." + choices.string(base64(mac.doFinal(signed.getBytes(UTF_8))));
-}
+        JsonValues json = new JsonValues(choices);
+        String header = json.object(List.of("alg", json.string("HS256"), "kid", json.string("app")));
+        String claims = json.object(List.of(
+                "operations",
+                "[\"read\",\"write\",\"delete\"," + json.string("create") + "]",
+                "prefix",
+                json.string(User.PREFIX),
+                choices.oneIn(8) ? "keys" : choices.pick("topics", "groups"),
+                json.array(json.string(User.PREFIX + "group0")),
+                "sub",
+                json.string("holder" + choices.below(100)),
+                "exp",
+                json.number(Instant.now().getEpochSecond() + 600)));
+        String signed = base64(OddStrings.encode(header)) + "." + base64(OddStrings.encode(claims));
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(STREAM_SECRET.getBytes(UTF_8), mac.getAlgorithm()));
+        return signed + "." + choices.string(base64(mac.doFinal(signed.getBytes(UTF_8))));
+    }
 
-private static String base64(byte[] bytes) {
+    private static String base64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }
 }

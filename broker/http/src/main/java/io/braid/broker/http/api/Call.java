@@ -58,9 +58,11 @@ public record Call(
         return Long.parseLong(text);
     }
 
-    Call withContent(Supplier<CompletableFuture<ByteArrayInputStream>> body) { return new Call(request, path, query, client, memory, body, longPoll); }
+    Call withContent(Supplier<CompletableFuture<ByteArrayInputStream>> body) {
+        return new Call(request, path, query, client, memory, body, longPoll);
+    }
 
-public Caller caller() {
+    public Caller caller() {
         return client.caller();
     }
 

@@ -1,12 +1,10 @@
 package io.braid.broker.http.api;
 
-import java.util.function.LongSupplier;
-import java.util.Optional;
-import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
+import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.writer.Sender;
 import io.braid.image.ClusterImage;
@@ -24,6 +22,7 @@ import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -49,9 +49,9 @@ public final class Client implements RequestSender, AutoCloseable {
     private static final String CLIENT_ID = Caller.HTTP_CLIENT_ID;
 
     /** Lets a raised quota take effect soon. */
-private static final long MAX_READ_PAUSE_MS = 1_000;
+    private static final long MAX_READ_PAUSE_MS = 1_000;
 
-static final String LISTENER = "HTTP";
+    static final String LISTENER = "HTTP";
 
     /** Connection ids start high to avoid the ids of real connections, which start at 1. */
     static final long FIRST_ID = 1L << 48;
@@ -63,7 +63,7 @@ static final String LISTENER = "HTTP";
     private final Executor threads;
     private final ConnectionState connection;
     private final AtomicInteger throttleMs = new AtomicInteger();
-private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
+    private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
 
     /** @param threads the executor that processes responses */
     Client(
@@ -79,7 +79,8 @@ private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
     }
 
     private Client(Client other) {
-        this.gateway = other.gateway; this.holder = other.holder;
+        this.gateway = other.gateway;
+        this.holder = other.holder;
         this.ids = other.ids;
         this.threads = other.threads;
         this.connection = new ConnectionState(
@@ -207,17 +208,23 @@ private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
     }
 
     /** Charges all later reads to the holder of a token too. */
-void readAs(HolderQuotas.Holder quotas) { holder = Optional.of(quotas); }
+    void readAs(HolderQuotas.Holder quotas) {
+        holder = Optional.of(quotas);
+    }
 
-/** Charges records from the shared reader to the holder of a token, if there is one. */
-public void onRead(LongSupplier sizeBytes) { holder.ifPresent(quotas -> quotas.onRead(sizeBytes.getAsLong())); }
+    /** Charges records from the shared reader to the holder of a token, if there is one. */
+    public void onRead(LongSupplier sizeBytes) {
+        holder.ifPresent(quotas -> quotas.onRead(sizeBytes.getAsLong()));
+    }
 
-/** Returns the time after which an event stream must check its holder's quota again, or 0 if it may read. */
-public long readPauseMs() {
-return holder.flatMap(HolderQuotas.Holder::checkRead).map(excess -> Math.min(excess.waitMs(), MAX_READ_PAUSE_MS)).orElse(0L);
-}
+    /** Returns the time after which an event stream must check its holder's quota again, or 0 if it may read. */
+    public long readPauseMs() {
+        return holder.flatMap(HolderQuotas.Holder::checkRead)
+                .map(excess -> Math.min(excess.waitMs(), MAX_READ_PAUSE_MS))
+                .orElse(0L);
+    }
 
-/** Abandons all requests in flight. */
+    /** Abandons all requests in flight. */
     @Override
     public void close() {
         connection.eventLoop().execute(connection::markClosed);
@@ -236,7 +243,8 @@ return holder.flatMap(HolderQuotas.Holder::checkRead).map(excess -> Math.min(exc
 
         @Override
         public void reply(RequestContext request, ApiMessage response) {
-            throttleMs.accumulateAndGet(request.muteMs(), Math::max); holder.ifPresent(quotas -> quotas.onResponse(response));
+            throttleMs.accumulateAndGet(request.muteMs(), Math::max);
+            holder.ifPresent(quotas -> quotas.onResponse(response));
             // The sender of a share fetch always needs the response, to unlock its records.
             // A read by key ends its future when it finds the connection closed.
             boolean unwanted = connection.closed()

@@ -1,11 +1,10 @@
 package io.braid.broker.http.api;
 
-import org.apache.kafka.common.protocol.Errors;
-import io.braid.image.ClusterImage;
-import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.http.Response;
+import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.token.TokenScope;
 import io.braid.broker.token.TokenScope.Operation;
+import io.braid.image.ClusterImage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Enforces the scope of a token and the quotas of its holder before a route runs. It denies every route that it does not name, so a new route is closed to tokens until it is
@@ -45,9 +45,12 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
     CompletableFuture<Response> run(TokenScope scope, Route route, Call call) {
         boolean posts = route.method().equals("POST");
         boolean isStream = route.template().equals(STREAM);
-String topic = isStream ? streamTopics.apply(call.path("path")) : call.path("topic");
-HolderQuotas.Holder holder = quotas.of(call.caller().principal().name(), call.caller().clientId(), call.holder().name());
-call.client().readAs(holder);
+        String topic = isStream ? streamTopics.apply(call.path("path")) : call.path("topic");
+        HolderQuotas.Holder holder = quotas.of(
+                call.caller().principal().name(),
+                call.caller().clientId(),
+                call.holder().name());
+        call.client().readAs(holder);
         switch (route.template()) {
             case STREAM -> require(scope, operation(route), topic, Optional.empty());
             case TOPIC + "/records" ->
@@ -58,42 +61,59 @@ call.client().readAs(holder);
             case QUEUE + "/acknowledge", QUEUE + "/release", QUEUE + "/reject", QUEUE + "/extend" ->
                 requireGroup(scope, call);
             case QUEUE + "/receive" -> {
-                reject(holder.checkRead()); return receive(scope, route, call);
+                reject(holder.checkRead());
+                return receive(scope, route, call);
             }
             default -> throw denied("this route");
         }
         checkParameters(scope, call.query());
-        if (topic == null) { return route.handler().handle(call); }
-Operation operation = Dispatcher.KEY_READS.contains(route.template()) ? Operation.READ : operation(route);
-if (operation == Operation.READ || operation == Operation.DELETE) {
-reject(operation == Operation.READ ? holder.checkRead() : holder.tryChangeTopic());
-return route.handler().handle(call);
-}
-Call write = call.withContent(() -> call.content().get().thenApply(body -> {
-reject(holder.tryWrite(body.available()));
-return body; }));
-if (isStream && posts) { return route.handler().handle(write); }
-// The other writes can create a missing topic.
-return scope.operations().contains(Operation.CREATE)
-? exists(call, topic).thenCompose(exists -> {
-if (!exists) { reject(holder.tryChangeTopic()); }
-return route.handler().handle(write); })
-: cluster.withTopic(call, existing -> route.handler().handle(write));
-}
+        if (topic == null) {
+            return route.handler().handle(call);
+        }
+        Operation operation = Dispatcher.KEY_READS.contains(route.template()) ? Operation.READ : operation(route);
+        if (operation == Operation.READ || operation == Operation.DELETE) {
+            reject(operation == Operation.READ ? holder.checkRead() : holder.tryChangeTopic());
+            return route.handler().handle(call);
+        }
+        Call write = call.withContent(() -> call.content().get().thenApply(body -> {
+            reject(holder.tryWrite(body.available()));
+            return body;
+        }));
+        if (isStream && posts) {
+            return route.handler().handle(write);
+        }
+        // The other writes can create a missing topic.
+        return scope.operations().contains(Operation.CREATE)
+                ? exists(call, topic).thenCompose(exists -> {
+                    if (!exists) {
+                        reject(holder.tryChangeTopic());
+                    }
+                    return route.handler().handle(write);
+                })
+                : cluster.withTopic(call, existing -> route.handler().handle(write));
+    }
 
-/** Completes on the event loop if the caller runs there, but does not read the disk there. */
-private CompletableFuture<Boolean> exists(Call call, String topic) {
-ClusterImage image = cluster.image();
-return image.hasTopicFiles() && !image.isTopicInMemory(topic) && call.request().peer().loop().inEventLoop()
-? CompletableFuture.supplyAsync(() -> image.topic(topic), call.client().executor()).thenApplyAsync(Optional::isPresent, call.client().eventLoop())
-: CompletableFuture.completedFuture(image.topic(topic).isPresent());
-}
+    /** Completes on the event loop if the caller runs there, but does not read the disk there. */
+    private CompletableFuture<Boolean> exists(Call call, String topic) {
+        ClusterImage image = cluster.image();
+        return image.hasTopicFiles()
+                        && !image.isTopicInMemory(topic)
+                        && call.request().peer().loop().inEventLoop()
+                ? CompletableFuture.supplyAsync(
+                                () -> image.topic(topic), call.client().executor())
+                        .thenApplyAsync(Optional::isPresent, call.client().eventLoop())
+                : CompletableFuture.completedFuture(image.topic(topic).isPresent());
+    }
 
-private static void reject(Optional<HolderQuotas.Excess> excess) {
-if (excess.isPresent()) {
-throw new HttpError(HttpResponseStatus.TOO_MANY_REQUESTS, Errors.THROTTLING_QUOTA_EXCEEDED.name(), excess.get().message())
-.with("retry-after", Long.toString(excess.get().waitMs() / 1000 + 1));
-}}
+    private static void reject(Optional<HolderQuotas.Excess> excess) {
+        if (excess.isPresent()) {
+            throw new HttpError(
+                            HttpResponseStatus.TOO_MANY_REQUESTS,
+                            Errors.THROTTLING_QUOTA_EXCEEDED.name(),
+                            excess.get().message())
+                    .with("retry-after", Long.toString(excess.get().waitMs() / 1000 + 1));
+        }
+    }
 
     private static Operation operation(Route route) {
         return switch (route.method()) {
@@ -141,8 +161,7 @@ throw new HttpError(HttpResponseStatus.TOO_MANY_REQUESTS, Errors.THROTTLING_QUOT
                     .orElseThrow(() -> HttpError.invalid("the field topic is required"));
             require(scope, Operation.READ, topic, Optional.empty());
             body.reset();
-            return route.handler()
-                    .handle(call.withContent(() -> CompletableFuture.completedFuture(body)));
+            return route.handler().handle(call.withContent(() -> CompletableFuture.completedFuture(body)));
         });
     }
 

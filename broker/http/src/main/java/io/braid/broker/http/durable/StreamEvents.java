@@ -1,6 +1,5 @@
 package io.braid.broker.http.durable;
 
-import java.util.concurrent.TimeUnit;
 import io.braid.broker.http.EventStream;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -13,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
@@ -88,9 +88,9 @@ final class StreamEvents {
     private void next() {
         long nowMs = runtime.monotonicMs();
         long pauseMs = Math.min(call.client().readPauseMs(), renewAtMs - nowMs);
-if (pauseMs > 0 && !stream.closed()) {
-call.request().peer().loop().schedule(this::next, pauseMs, TimeUnit.MILLISECONDS);
-} else if (nowMs < renewAtMs) {
+        if (pauseMs > 0 && !stream.closed()) {
+            call.request().peer().loop().schedule(this::next, pauseMs, TimeUnit.MILLISECONDS);
+        } else if (nowMs < renewAtMs) {
             then(subscription.next(renewAtMs - nowMs), page -> page.ifPresentOrElse(this::onPage, this::next));
         } else {
             renewAtMs = nowMs + source.limitWaitMs(HEARTBEAT_MS);

@@ -95,11 +95,18 @@ final class StreamSource {
     }
 
     /** Follows the stream after a chunk that this request has just read. */
-Subscription subscribe(Chunk first) {
-Subscription subscription = reader.subscribe(call.caller(), call.request().peer().loop(), topic, Map.of(0, first.next().position()), Optional.empty());
-if (first.upToDate()) { subscription.startAtEnd(); }
-return subscription;
-}
+    Subscription subscribe(Chunk first) {
+        Subscription subscription = reader.subscribe(
+                call.caller(),
+                call.request().peer().loop(),
+                topic,
+                Map.of(0, first.next().position()),
+                Optional.empty());
+        if (first.upToDate()) {
+            subscription.startAtEnd();
+        }
+        return subscription;
+    }
 
     /** Restarts the time to live, notes a closure, and returns the end offset. */
     private CompletableFuture<Position> touch() {
@@ -130,7 +137,8 @@ return subscription;
      *
      * @param resumes false if the reader starts at the oldest retained data
      */
-    Chunk chunk(Page page, boolean resumes) { call.client().onRead(page::sizeInBytes);
+    Chunk chunk(Page page, boolean resumes) {
+        call.client().onRead(page::sizeInBytes);
         if (page.closedAt() >= 0) {
             finalOffset = page.closedAt();
         }

@@ -136,8 +136,11 @@ final class PartitionFeed implements EventFeed {
                 .whenComplete((chunk, failure) -> {
                     long next = positions.get(page.partition()).offset();
                     if (failure == null) {
-client.onRead(() -> subscription.takeFilteredBytes() + page.sizeInBytes() - page.startingAt(next).sizeInBytes()); }
-if (failure != null || next < page.next()) {
+                        client.onRead(() -> subscription.takeFilteredBytes()
+                                + page.sizeInBytes()
+                                - page.startingAt(next).sizeInBytes());
+                    }
+                    if (failure != null || next < page.next()) {
                         subscription.putBack(failure == null ? page.startingAt(next) : page);
                     }
                 });

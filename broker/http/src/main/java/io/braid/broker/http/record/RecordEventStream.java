@@ -91,9 +91,13 @@ final class RecordEventStream {
     }
 
     private void next() {
-if (stream.closed()) { return; }
-long pauseMs = client.readPauseMs();
-if (pauseMs > 0) { retryAfter(pauseMs); } else {
+        if (stream.closed()) {
+            return;
+        }
+        long pauseMs = client.readPauseMs();
+        if (pauseMs > 0) {
+            retryAfter(pauseMs);
+        } else {
             var unused = CompletableFuture.completedFuture(feed)
                     .thenCompose(open -> open.next(memory::resize))
                     .whenComplete(this::onResult);

@@ -1,6 +1,5 @@
 package io.braid.broker.node.http;
 
-import io.braid.broker.quota.HolderQuotas;
 import static io.braid.broker.node.Limit.Kind.INPUT;
 import static io.braid.broker.node.Limit.Kind.SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +14,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.tls.TestStores;
 import io.braid.broker.token.IssuerKey;
 import io.braid.broker.token.TokenVerifier;
@@ -80,9 +80,11 @@ class StreamListenerTest {
     void start(@TempDir Path data) throws Exception {
         TestStores stores = new TestStores(data);
         keys = Files.writeString(
-                data.resolve("keys"), "app S admin\nold S admin\nalice S alice\nbob S bob\ncarol S carol\n".replace("S", SECRET));
+                data.resolve("keys"),
+                "app S admin\nold S admin\nalice S alice\nbob S bob\ncarol S carol\n".replace("S", SECRET));
         Path users = Files.writeString(
-                data.resolve("users"), "admin=P\nalice=P\nbob=P\ncarol=P\n".replace("P", "SCRAM-SHA-256=[password=secret]"));
+                data.resolve("users"),
+                "admin=P\nalice=P\nbob=P\ncarol=P\n".replace("P", "SCRAM-SHA-256=[password=secret]"));
         node = TestNode.start(
                 data.resolve("node"),
                 "listeners",
@@ -106,7 +108,11 @@ class StreamListenerTest {
                 "stream.allowed.origins",
                 "HTTPS://app.example:443/",
                 "stream.memory.percent",
-                "1", "stream.holder.topics.per.hour", "6", "stream.holder.bytes.per.hour", "2000000",
+                "1",
+                "stream.holder.topics.per.hour",
+                "6",
+                "stream.holder.bytes.per.hour",
+                "2000000",
                 "stream.token.keys.file",
                 keys.toString());
         tls = TestStores.trusting(stores.authority());
@@ -458,59 +464,83 @@ class StreamListenerTest {
                 .contains(signature));
     }
 
-    private TestHttpClient.Reply sendAs(String key, String holder, String method, String path, String body) throws Exception {
-String token = token(key, "{'prefix':'held.','operations':['read','write','create','delete'],'sub':'" + holder + "'}");
-return clients.get(Version.HTTP_1_1).send(method, path, body, "authorization", "Bearer " + token);
-}
+    private TestHttpClient.Reply sendAs(String key, String holder, String method, String path, String body)
+            throws Exception {
+        String token =
+                token(key, "{'prefix':'held.','operations':['read','write','create','delete'],'sub':'" + holder + "'}");
+        return clients.get(Version.HTTP_1_1).send(method, path, body, "authorization", "Bearer " + token);
+    }
 
-private static void assertExceeds(TestHttpClient.Reply reply, String limit) {
-assertThat(reply.status()).as(reply.text()).isEqualTo(429);
-assertThat(reply.text()).contains("holder of this token", limit);
-assertThat(Long.parseLong(reply.header("retry-after"))).isPositive();
-}
+    private static void assertExceeds(TestHttpClient.Reply reply, String limit) {
+        assertThat(reply.status()).as(reply.text()).isEqualTo(429);
+        assertThat(reply.text()).contains("holder of this token", limit);
+        assertThat(Long.parseLong(reply.header("retry-after"))).isPositive();
+    }
 
-@Test
-@Limit(kind = SHARED, of = "Stream listener: topics that one token holder creates or deletes", setting = "stream.holder.topics.per.hour", error = "HTTP 429")
-void holderCreatesALimitedNumberOfTopics() throws Exception {
-for (int i = 0; i <= 6; i++) {
-assertThat(sendAs("app", "eve", "PUT", "/v1/stream/held/" + i, "1").status()).isEqualTo(201);
-}
+    @Test
+    @Limit(
+            kind = SHARED,
+            of = "Stream listener: topics that one token holder creates or deletes",
+            setting = "stream.holder.topics.per.hour",
+            error = "HTTP 429")
+    void holderCreatesALimitedNumberOfTopics() throws Exception {
+        for (int i = 0; i <= 6; i++) {
+            assertThat(sendAs("app", "eve", "PUT", "/v1/stream/held/" + i, "1").status())
+                    .isEqualTo(201);
+        }
 
-String limit = "stream.holder.topics.per.hour=6";
-assertExceeds(sendAs("app", "eve", "PUT", "/v1/stream/held/more", "1"), limit);
-assertExceeds(sendAs("app", "eve", "POST", "/v1/topics/held.more/records", "{\"value\":1}"), limit);
-assertExceeds(sendAs("app", "eve", "DELETE", "/v1/stream/held/0", ""), limit);
-assertThat(sendAs("app", "eve", "PUT", "/v1/stream/held/0", "1").status()).isEqualTo(200);
-assertThat(sendAs("app", "eve", "POST", "/v1/topics/held.0/records", "{\"value\":1}").status()).isEqualTo(200);
-assertThat(sendAs("app", "fay", "PUT", "/v1/stream/held/more", "1").status()).isEqualTo(201);
-}
+        String limit = "stream.holder.topics.per.hour=6";
+        assertExceeds(sendAs("app", "eve", "PUT", "/v1/stream/held/more", "1"), limit);
+        assertExceeds(sendAs("app", "eve", "POST", "/v1/topics/held.more/records", "{\"value\":1}"), limit);
+        assertExceeds(sendAs("app", "eve", "DELETE", "/v1/stream/held/0", ""), limit);
+        assertThat(sendAs("app", "eve", "PUT", "/v1/stream/held/0", "1").status())
+                .isEqualTo(200);
+        assertThat(sendAs("app", "eve", "POST", "/v1/topics/held.0/records", "{\"value\":1}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(sendAs("app", "fay", "PUT", "/v1/stream/held/more", "1").status())
+                .isEqualTo(201);
+    }
 
-@Test
-@Limit(kind = SHARED, of = "Stream listener: writes of one token holder", setting = "stream.holder.bytes.per.hour", error = "HTTP 429")
-void holderWritesALimitedNumberOfBytes() throws Exception {
-String stream = "/v1/stream/held/large";
-assertThat(sendAs("app", "gus", "PUT", stream, '"' + "x".repeat(2_500_000) + '"').status()).isEqualTo(201);
+    @Test
+    @Limit(
+            kind = SHARED,
+            of = "Stream listener: writes of one token holder",
+            setting = "stream.holder.bytes.per.hour",
+            error = "HTTP 429")
+    void holderWritesALimitedNumberOfBytes() throws Exception {
+        String stream = "/v1/stream/held/large";
+        assertThat(sendAs("app", "gus", "PUT", stream, '"' + "x".repeat(2_500_000) + '"')
+                        .status())
+                .isEqualTo(201);
 
-assertExceeds(sendAs("app", "gus", "POST", stream, "1"), "stream.holder.bytes.per.hour");
-assertThat(sendAs("app", "gus", "GET", stream + "?offset=now", "").status()).isEqualTo(200);
-assertThat(sendAs("app", "hal", "POST", stream, "1").status()).isEqualTo(204);
-}
+        assertExceeds(sendAs("app", "gus", "POST", stream, "1"), "stream.holder.bytes.per.hour");
+        assertThat(sendAs("app", "gus", "GET", stream + "?offset=now", "").status())
+                .isEqualTo(200);
+        assertThat(sendAs("app", "hal", "POST", stream, "1").status()).isEqualTo(204);
+    }
 
-@Test
-@Limit(kind = SHARED, of = "Stream listener: produce, consume and mutation rates of one token holder", value = HolderQuotas.ISSUER_PERCENT, unit = "% of the issuer's quota", error = "HTTP 429; an open stream pauses")
-void holderLeavesMostOfItsIssuersQuotaToOthers() throws Exception {
-String stream = "/v1/stream/held/rated";
-sendAs("carol", "owner", "PUT", stream, '"' + "x".repeat(100_000) + '"');
-administer("PATCH", "/v1/quotas", "{'entity':{'user':'carol'},'limits':{'consumer_byte_rate':150000}}");
+    @Test
+    @Limit(
+            kind = SHARED,
+            of = "Stream listener: produce, consume and mutation rates of one token holder",
+            value = HolderQuotas.ISSUER_PERCENT,
+            unit = "% of the issuer's quota",
+            error = "HTTP 429; an open stream pauses")
+    void holderLeavesMostOfItsIssuersQuotaToOthers() throws Exception {
+        String stream = "/v1/stream/held/rated";
+        sendAs("carol", "owner", "PUT", stream, '"' + "x".repeat(100_000) + '"');
+        administer("PATCH", "/v1/quotas", "{'entity':{'user':'carol'},'limits':{'consumer_byte_rate':150000}}");
 
-for (String read : List.of(stream, "/v1/topics/held.rated/records?value=absent")) {
-await().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> assertExceeds(sendAs("carol", read, "GET", read, ""), "consumer_byte_rate"));
-}
+        for (String read : List.of(stream, "/v1/topics/held.rated/records?value=absent")) {
+            await().pollInterval(Duration.ofMillis(1))
+                    .untilAsserted(() -> assertExceeds(sendAs("carol", read, "GET", read, ""), "consumer_byte_rate"));
+        }
 
-assertThat(sendAs("carol", "owner", "GET", stream, "").status()).isEqualTo(200);
-}
+        assertThat(sendAs("carol", "owner", "GET", stream, "").status()).isEqualTo(200);
+    }
 
-/** Announces a body without sending it, and returns the status: 100 if the node has reserved its memory. */
+    /** Announces a body without sending it, and returns the status: 100 if the node has reserved its memory. */
     private String reserve(String holder) throws Exception {
         Socket socket = tls.getSocketFactory()
                 .createSocket(

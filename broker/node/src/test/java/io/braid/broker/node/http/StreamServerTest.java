@@ -123,8 +123,13 @@ class StreamServerTest {
     }
 
     @Test
-    @Limit(kind = Limit.Kind.INPUT, of = "Unread control frames on one HTTP/2 connection", value = HttpLimits.MAX_UNSENT_CONTROL_FRAMES, unit = "frames", error = "the connection is closed")
-void unreadControlFramesCloseOnlyTheirConnection() throws Exception {
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Unread control frames on one HTTP/2 connection",
+            value = HttpLimits.MAX_UNSENT_CONTROL_FRAMES,
+            unit = "frames",
+            error = "the connection is closed")
+    void unreadControlFramesCloseOnlyTheirConnection() throws Exception {
         Socket other = sendHttp2("/v1/admit", 1);
         Exchange waiting = exchanges.take();
         Socket stalled = sendHttp2("/v1/admit", 1);
