@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 
 /** The unfinished erasures, the latest receipts, and the standbys that erasures wait for. Immutable. */
 public final class Erasures {
-    public static final Erasures NONE = new Erasures(TrieMap.empty(), List.of(), 0, 0);
+    public static final Erasures NONE = new Erasures(TrieMap.empty(), List.of(), 0, 0, 0);
 
     private static final Comparator<Erasure> BY_AGE =
             Comparator.comparingLong(Erasure::requestedMs).thenComparingLong(Erasure::id);
@@ -30,9 +30,12 @@ public final class Erasures {
     /** The number of revived erasures, so that fetches and appends need not derive the lists. */
     private final int revived;
 
+    private final long lastVersion;
+
     private volatile Lists lists;
 
-    private Erasures(TrieMap<Uuid, Erasure> byId, List<Standby> standbys, long bytes, int revived) {
+    private Erasures(TrieMap<Uuid, Erasure> byId, List<Standby> standbys, long bytes, int revived, long lastVersion) {
+        this.lastVersion = lastVersion;
         this.revived = revived;
         this.byId = byId;
         this.standbys = standbys;
@@ -86,6 +89,11 @@ public final class Erasures {
         return erasure.origin().restored() && !erasure.isFinished() && !erasure.hasEnded(Erasure.REPLICAS);
     }
 
+    /** Returns the highest {@link Erasure#version}, including those of finished erasures. */
+    public long lastVersion() {
+        return lastVersion;
+    }
+
     public List<Standby> standbys() {
         return standbys;
     }
@@ -122,11 +130,16 @@ public final class Erasures {
                 - get(id).map(Erasure::bytes).orElse(0L);
         int more = (erasure != null && isRevived(erasure) ? 1 : 0)
                 - (get(id).filter(Erasures::isRevived).isPresent() ? 1 : 0);
-        return new Erasures(byId.with(new Uuid(0, id), erasure), standbys, bytes + growth, revived + more);
+        return new Erasures(
+                byId.with(new Uuid(0, id), erasure),
+                standbys,
+                bytes + growth,
+                revived + more,
+                erasure == null ? lastVersion : Math.max(lastVersion, erasure.version()));
     }
 
     Erasures with(List<Standby> now) {
-        return new Erasures(byId, List.copyOf(now), bytes, revived);
+        return new Erasures(byId, List.copyOf(now), bytes, revived, lastVersion);
     }
 
     boolean sameAs(Erasures other) {

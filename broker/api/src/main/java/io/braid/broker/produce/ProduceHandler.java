@@ -8,6 +8,7 @@ import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.peer.DeadLetterRequest;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.KeyedAppend;
 import io.braid.broker.shard.Shards;
@@ -419,7 +420,7 @@ public final class ProduceHandler implements ApiHandler {
         long deadlineMs = shards.runtime().steadyMs() + Math.max(0, ((ProduceRequestData) ctx.body()).timeoutMs());
         Map<Integer, AppendTask> tasks = new LinkedHashMap<>();
         for (Map.Entry<Integer, List<PartitionAppend>> each : byShard.entrySet()) {
-            MetadataFence fence = MetadataFence.of(validated, each.getKey(), image);
+            MetadataFence fence = MetadataFence.of(validated, each.getKey(), image, copiedVersion(ctx));
             each.getValue().forEach(append -> append.fencedBy(fence).sentBy(ctx.principal()));
             tasks.put(
                     each.getKey(),
@@ -437,6 +438,12 @@ public final class ProduceHandler implements ApiHandler {
                             List.of(p.append()), true, deadlineMs, Optional.empty(), Optional.of(lookup), completion));
         }
         completion.onSubmitted();
+    }
+
+    private static long copiedVersion(RequestContext ctx) {
+        DeadLetterRequest letters =
+                ctx.connection().get(DeadLetterRequest.class).orElse(null);
+        return letters == null ? DeadLetterRequest.NO_COPIES : letters.copiedVersion();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.braid.broker.queue.read.DeadLetterRecords;
 import io.braid.broker.queue.read.LogScanner;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueId;
+import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.List;
@@ -105,8 +106,9 @@ final class ShardQueueIo implements QueueIo {
 
     /** Compresses the batch only if the topic rejects its size. Reports every size limit as MESSAGE_TOO_LARGE. */
     private CompletableFuture<Errors> send(DeadLetterBatch batch, boolean compressed) {
-        Optional<TopicImage> topic = topic(batch.destination().topicId());
-        Optional<TopicImage> source = topic(id.topicId());
+        ClusterImage image = node.image().get();
+        Optional<TopicImage> topic = image.topic(batch.destination().topicId());
+        Optional<TopicImage> source = image.topic(id.topicId());
         if (topic.isEmpty() || source.isEmpty()) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_ID);
         }
@@ -115,15 +117,18 @@ final class ShardQueueIo implements QueueIo {
         return reads.read(
                         QueueReads.Request.of(id, batch.letters().get(0).range().firstOffset(), false),
                         (log, mayBlock) -> new DeadLetterRecords(
-                                        log,
-                                        batch,
-                                        topic.get().name(),
-                                        node.image().get())
+                                        log, batch, topic.get().name(), image)
                                 .build(id.group(), node.nowMs(), compressed))
                 .thenCompose(records -> records.isEmpty()
                         ? CompletableFuture.completedFuture(Errors.MESSAGE_TOO_LARGE)
                         : node.deadLetterTopics()
-                                .append(topic.get(), batch.destination().partition(), records.get(), id.group(), copied)
+                                .append(
+                                        topic.get(),
+                                        batch.destination().partition(),
+                                        records.get(),
+                                        id.group(),
+                                        copied,
+                                        image.version())
                                 .thenCompose(error -> {
                                     // A batch above the topic's limit for decompressed bytes is an invalid record.
                                     boolean tooLarge = error == Errors.MESSAGE_TOO_LARGE

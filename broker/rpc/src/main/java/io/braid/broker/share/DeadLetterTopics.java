@@ -22,8 +22,9 @@ public interface DeadLetterTopics {
      *
      * @param batch a heap buffer, which the callee may change
      * @param copied the topic whose keys, values and headers the batch contains, if any
+     * @param version the version of the metadata with which the batch was built
      * @return the error of the partition
      */
     CompletableFuture<Errors> append(
-            TopicImage topic, int partition, ByteBuffer batch, String group, Optional<TopicImage> copied);
+            TopicImage topic, int partition, ByteBuffer batch, String group, Optional<TopicImage> copied, long version);
 }

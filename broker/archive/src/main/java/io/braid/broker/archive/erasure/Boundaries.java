@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -23,6 +24,8 @@ record Boundaries(ErasureNode node) {
     static final int MAX_PARTITIONS = 400_000;
 
     private static final int PAGE = 10_000;
+    private static final long COMMIT_POLL_MS = 100;
+    private static final int COMMIT_POLLS = 50;
 
     /** Returns the partitions that can have the keys, or all partitions if there are no keys. */
     static List<Partition> partitions(TopicImage topic, List<byte[]> keys) {
@@ -49,7 +52,7 @@ record Boundaries(ErasureNode node) {
                                     .orElse("a deleted topic") + "-" + partition.partition()
                             + " is unavailable, so its end offset is unknown; check braid health");
                 }
-                if (range.highWatermark() > 0) {
+                if (Math.max(range.highWatermark(), range.logEndOffset()) > 0) {
                     used.put(partition, range);
                 }
             }
@@ -67,13 +70,38 @@ record Boundaries(ErasureNode node) {
         return new ErasureTarget(kind, topic.name(), topic.id(), ends);
     }
 
-    /** Returns the dead-letter topics that have records. */
+    /**
+     * Returns the dead-letter topics that have records. Call this once all leaders know the erasures. They then reject
+     * older copies of records, so every such letter is below the returned ends.
+     */
     List<ErasureTarget> deadLetters() {
         node.catchUp();
         return ErasureTarget.deadLetterTopics(node.image()).stream()
-                .map(topic -> target(Kind.DEAD_LETTERS, topic, read(partitions(topic, List.of()))))
+                .map(topic -> target(Kind.DEAD_LETTERS, topic, readCommitted(partitions(topic, List.of()))))
                 .filter(target -> !target.ends().isEmpty())
                 .toList();
+    }
+
+    /** Like {@link #read}, after each batch that the leaders have now is committed or truncated. */
+    Map<Partition, Range> readCommitted(List<Partition> partitions) {
+        Map<Partition, Range> first = read(partitions);
+        Map<Partition, Range> ranges = new LinkedHashMap<>(first);
+        for (int polls = 0; polls < COMMIT_POLLS; polls++) {
+            List<Partition> waiting = ranges.keySet().stream()
+                    .filter(one -> ranges.get(one).highWatermark()
+                            < Math.min(
+                                    first.get(one).logEndOffset(),
+                                    ranges.get(one).logEndOffset()))
+                    .toList();
+            if (waiting.isEmpty()) {
+                return ranges;
+            }
+            ErasureNode.await(
+                    node.metadata().runtime().completeOnTimeout(new CompletableFuture<>(), true, COMMIT_POLL_MS));
+            waiting.forEach(ranges::remove);
+            ranges.putAll(read(waiting));
+        }
+        throw Errors.NOT_ENOUGH_REPLICAS.exception("a dead-letter topic has uncommitted records; check braid health");
     }
 
     /** Call this before reading ends, which a running restore would still advance. */

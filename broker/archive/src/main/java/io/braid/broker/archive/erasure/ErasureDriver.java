@@ -35,9 +35,6 @@ import org.slf4j.LoggerFactory;
 final class ErasureDriver {
     private static final Logger LOG = LoggerFactory.getLogger(ErasureDriver.class);
 
-    /** The time for dead letters that were in flight at the start of an erasure. */
-    private static final long LETTER_WAIT_MS = 1_000;
-
     private static final long MAX_PAUSE_MS = 30_000;
 
     /** The pause is the time since the last change, divided by this. */
@@ -50,10 +47,6 @@ final class ErasureDriver {
     /** The versions in the ledger, or null until it has been listed. */
     private Set<Long> saved;
 
-    /** The metadata version that all running brokers had at {@link #seenMs}. */
-    private long seenVersion;
-
-    private long seenMs;
     private long changedMs;
 
     private volatile Erasures checked = Erasures.NONE;
@@ -152,12 +145,8 @@ final class ErasureDriver {
                 .map(Finding::id)
                 .distinct()
                 .count();
-        if (seenVersion == 0 || clockMs() - seenMs >= LETTER_WAIT_MS) {
+        if (image.brokers().stream().allMatch(broker -> broker.fenced() || findings.containsKey(broker.id()))) {
             addDeadLetters(image);
-            boolean allKnow =
-                    image.brokers().stream().allMatch(broker -> broker.fenced() || findings.containsKey(broker.id()));
-            seenVersion = allKnow ? image.version() : 0;
-            seenMs = clockMs();
         }
         ReceiptRules rules = new ReceiptRules(
                 image, findings, settled, node.store().map(store -> readStore(store, image)), node.nowMs());
@@ -175,10 +164,10 @@ final class ErasureDriver {
                         Receipts.state(erasure, node.nowMs())));
     }
 
-    /** Completes the targets of the erasures for which no broker writes dead letters anymore. */
+    /** Completes the targets of the starting erasures. All running brokers must have the image. */
     private void addDeadLetters(ClusterImage image) {
         List<Erasure> ready = image.erasures().active().stream()
-                .filter(erasure -> erasure.state() == Erasure.State.STARTING && erasure.version() <= seenVersion)
+                .filter(erasure -> erasure.state() == Erasure.State.STARTING)
                 .toList();
         if (ready.isEmpty()) {
             return;

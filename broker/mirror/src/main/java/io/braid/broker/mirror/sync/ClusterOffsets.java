@@ -193,7 +193,8 @@ final class ClusterOffsets implements OffsetTarget {
                                         snapshot.highWatermark(),
                                         snapshot.view().orElse(null) instanceof PartitionView view
                                                 ? view.copiedEnd()
-                                                : -1)))
+                                                : -1,
+                                        snapshot.logEndOffset())))
                 .thenApply(done ->
                         IntStream.range(0, found.length()).mapToObj(found::get).toList()));
     }

@@ -87,7 +87,12 @@ public final class DeadLetterProducer implements DeadLetterTopics {
 
     @Override
     public CompletableFuture<Errors> append(
-            TopicImage topic, int partition, ByteBuffer batch, String group, Optional<TopicImage> copied) {
+            TopicImage topic,
+            int partition,
+            ByteBuffer batch,
+            String group,
+            Optional<TopicImage> copied,
+            long version) {
         Optional<ApiException> denial = access.checkBatch(group, topic.name(), copied);
         if (access.isAbandoned(group, topic.name())) {
             return CompletableFuture.completedFuture(Errors.TOPIC_AUTHORIZATION_FAILED); // withdraws the intent
@@ -96,16 +101,17 @@ public final class DeadLetterProducer implements DeadLetterTopics {
             return CompletableFuture.failedFuture(denial.get());
         }
         int bytes = batch.remaining();
-        return send(topic, partition, batch).thenApply(error -> {
-            if (error == Errors.NONE) {
-                access.onWritten(group, topic.name(), bytes);
-            }
-            return error;
-        });
+        return send(topic, partition, batch, copied.isPresent() ? version : DeadLetterRequest.NO_COPIES)
+                .thenApply(error -> {
+                    if (error == Errors.NONE) {
+                        access.onWritten(group, topic.name(), bytes);
+                    }
+                    return error;
+                });
     }
 
-    private CompletableFuture<Errors> send(TopicImage topic, int partition, ByteBuffer batch) {
-        DeadLetterRequest request = new DeadLetterRequest(topic.id(), partition, batch);
+    private CompletableFuture<Errors> send(TopicImage topic, int partition, ByteBuffer batch, long copiedVersion) {
+        DeadLetterRequest request = new DeadLetterRequest(topic.id(), partition, batch, copiedVersion);
         int leader = metadata.image().shardOf(topic, partition).leader();
         if (leader == nodeId) {
             return appendLocally(request);
@@ -129,6 +135,7 @@ public final class DeadLetterProducer implements DeadLetterTopics {
                         .setPartitionData(List.of(partition)));
         ConnectionState connection =
                 new ConnectionState(metadata.runtime(), 0, ReplicationApis.LISTENER, LOCAL, Principal.ANONYMOUS);
+        connection.put(request); // for the fence against erasures
         AppendSink sink = new AppendSink(new CompletableFuture<>());
         RequestContext context = new RequestContext(
                 connection, ApiKeys.PRODUCE.id, PRODUCE_VERSION, DeadLetterAccess.CLIENT_ID, data, sink);

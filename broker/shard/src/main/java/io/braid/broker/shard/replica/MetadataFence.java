@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.broker.peer.DeadLetterRequest;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.image.Restore;
@@ -18,20 +19,39 @@ import org.apache.kafka.common.Uuid;
  * @param version the version of the image that the validation used
  * @param leaderEpoch the shard's leader epoch in that image
  * @param newest supplies this broker's latest image; never blocks
+ * @param copiedVersion see {@link DeadLetterRequest#copiedVersion}
  */
-public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage> newest) {
+public record MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage> newest, long copiedVersion) {
+    public MetadataFence(long version, int leaderEpoch, Supplier<ClusterImage> newest) {
+        this(version, leaderEpoch, newest, DeadLetterRequest.NO_COPIES);
+    }
+
     public static MetadataFence of(ClusterImage validated, int shardId, Supplier<ClusterImage> newest) {
+        return of(validated, shardId, newest, DeadLetterRequest.NO_COPIES);
+    }
+
+    public static MetadataFence of(
+            ClusterImage validated, int shardId, Supplier<ClusterImage> newest, long copiedVersion) {
         return new MetadataFence(
-                validated.version(), validated.shard(shardId).orElseThrow().leaderEpoch(), newest);
+                validated.version(), validated.shard(shardId).orElseThrow().leaderEpoch(), newest, copiedVersion);
     }
 
     /**
      * Returns whether validation saw a later leader epoch than {@code epoch}. The leader of that later epoch deletes
      * the data of every topic that is missing from the metadata image of its election, so an earlier epoch must not
-     * receive batches of topics that may be newer than that image.
+     * receive batches of topics that may be newer than that image. Also true if the batch {@link #missesErasure}.
      */
     boolean fences(int epoch) {
-        return epoch < leaderEpoch;
+        return epoch < leaderEpoch || missesErasure();
+    }
+
+    /** Returns whether the batch has copies of records from before an erasure, so that its sender must build it again. */
+    private boolean missesErasure() {
+        if (copiedVersion == DeadLetterRequest.NO_COPIES) {
+            return false;
+        }
+        ClusterImage image = newest.get();
+        return copiedVersion < Math.min(image.version(), image.erasures().lastVersion());
     }
 
     /** Returns whether a topic that existed at validation has been deleted since. */
