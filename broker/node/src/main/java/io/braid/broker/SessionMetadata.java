@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.handler.MetadataShares;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ReadBarrier;
 import io.braid.broker.metrics.CommandMetrics;
 import io.braid.broker.replication.ClusterView;
 import io.braid.controller.Command;
@@ -32,6 +33,7 @@ final class SessionMetadata implements MetadataSource, ClusterView {
     private final Supplier<TopicStore> topics;
     private final MetadataShares shares;
     private final ImageWaiters waiters;
+    private final ReadBarrier barrier = new ReadBarrier(this);
     private final List<ImageListener> listeners = new CopyOnWriteArrayList<>();
     private volatile BrokerSession session;
 
@@ -76,6 +78,11 @@ final class SessionMetadata implements MetadataSource, ClusterView {
     @Override
     public CompletableFuture<Boolean> awaitImage(Predicate<ClusterImage> condition, long maxMs) {
         return waiters.await(condition, maxMs);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> catchUp() {
+        return barrier.await();
     }
 
     @Override

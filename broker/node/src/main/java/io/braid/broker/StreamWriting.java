@@ -27,11 +27,6 @@ record StreamWriting(SharedWriter writer, StreamStore store) {
     }
 
     private record Services(BrokerContext node, Gateway gateway) implements StreamStore.Node {
-        /** Schemas are metadata, so their barrier covers topics too. */
-        @Override
-        public CompletableFuture<Boolean> catchUp() {
-            return node.schemas().catchUp().handle((table, failure) -> failure == null);
-        }
 
         @Override
         public RequestHandler broker(int id) {

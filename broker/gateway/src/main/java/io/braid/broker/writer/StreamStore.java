@@ -45,8 +45,6 @@ public final class StreamStore {
 
     /** The services of the node that are outside this module. Thread-safe. */
     public interface Node {
-        /** Returns true once this broker's metadata has all committed changes. */
-        CompletableFuture<Boolean> catchUp();
 
         /** Deletes the topic of an expired stream, which needs no permission. */
         CompletableFuture<?> deleteExpired(TopicImage topic);
@@ -76,7 +74,7 @@ public final class StreamStore {
 
     /** Like {@link #find}, but always catches up with the controller first. */
     public CompletableFuture<Optional<TopicImage>> findLatest(Sender from, String name) {
-        return node.catchUp()
+        return metadata.catchUp()
                 .thenComposeAsync(
                         current -> {
                             if (!current) {
@@ -148,7 +146,8 @@ public final class StreamStore {
             if (attemptsLeft == 1) {
                 throw Errors.BROKER_NOT_AVAILABLE.exception("topic " + name + " is being deleted; retry later");
             }
-            CompletableFuture<?> deleted = result.topic() == null ? node.catchUp() : node.deleteExpired(result.topic());
+            CompletableFuture<?> deleted =
+                    result.topic() == null ? metadata.catchUp() : node.deleteExpired(result.topic());
             return deleted.thenComposeAsync(
                     done -> create(from, creation, Optional.empty(), attemptsLeft - 1), from.loop());
         });

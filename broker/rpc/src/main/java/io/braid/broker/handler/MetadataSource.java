@@ -32,6 +32,14 @@ public interface MetadataSource {
         return CompletableFuture.completedFuture(condition.test(image()));
     }
 
+    /**
+     * Completes with true once {@link #image()} has every change that was committed before the call, or with false after 5 s without a
+     * controller. A source that serves clients shares one {@link ReadBarrier} among its callers.
+     */
+    default CompletableFuture<Boolean> catchUp() {
+        return new ReadBarrier(this).await();
+    }
+
     /** Notifies the listener of every later image, in order and on one thread. The listener must not block. */
     default void onImage(ImageListener listener) {}
 

@@ -40,7 +40,6 @@ public final class Registry {
     private final MetadataSource metadata;
     private final Executor workers;
     private final Function<Principal, SchemaQuota> quotas;
-    private final ReadBarrier barrier;
     private final ParsedSchemas parsed = new ParsedSchemas();
     private final Map<Principal, CompletableFuture<?>> lastTasks = new ConcurrentHashMap<>();
 
@@ -52,7 +51,6 @@ public final class Registry {
         this.metadata = metadata;
         this.workers = workers;
         this.quotas = quotas;
-        this.barrier = new ReadBarrier(metadata);
     }
 
     public SchemaTable table() {
@@ -65,7 +63,7 @@ public final class Registry {
 
     /** Returns a table with every change that any broker has acknowledged. Fails after 5 s without a controller. */
     public CompletableFuture<SchemaTable> catchUp() {
-        return barrier.await().thenApply(current -> {
+        return metadata.catchUp().thenApply(current -> {
             if (!current) {
                 throw timedOut("no controller confirmed that this broker knows all schemas");
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.ReadBarrier;
 import io.braid.broker.schema.ParsedSchema;
 import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.schema.SchemaLimits;
@@ -90,6 +91,13 @@ class RegistryTest {
     }
 
     private final class ManualController implements MetadataSource {
+        private final ReadBarrier barrier = new ReadBarrier(this);
+
+        @Override
+        public CompletableFuture<Boolean> catchUp() {
+            return barrier.await();
+        }
+
         @Override
         public ClusterImage image() {
             return ClusterImage.EMPTY;

@@ -1,6 +1,5 @@
-package io.braid.broker.schema.registry;
+package io.braid.broker.handler;
 
-import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Waits until this broker has all changes that were committed before the call. Callers share one empty command at a
- * time, so unknown ids cannot flood the controller. Thread-safe.
+ * time, so requests for unknown names cannot flood the controller. Thread-safe.
  */
-final class ReadBarrier {
+public final class ReadBarrier {
     private static final Command EMPTY = new Command.AlterAcls(false, List.of());
     private static final long INTERVAL_MS = 20;
     private static final long TIMEOUT_MS = 5000;
@@ -19,12 +18,12 @@ final class ReadBarrier {
     private CompletableFuture<Boolean> next; // guarded by this; null if nobody waits for another command
     private boolean busy; // guarded by this
 
-    ReadBarrier(MetadataSource metadata) {
+    public ReadBarrier(MetadataSource metadata) {
         this.metadata = metadata;
     }
 
     /** Completes with false if no controller responds in time. */
-    synchronized CompletableFuture<Boolean> await() {
+    public synchronized CompletableFuture<Boolean> await() {
         if (next == null || next.isDone()) {
             next = metadata.runtime().completeOnTimeout(new CompletableFuture<>(), false, TIMEOUT_MS);
         }
@@ -32,7 +31,7 @@ final class ReadBarrier {
         if (!busy) {
             submit();
         }
-        return joined;
+        return joined.copy();
     }
 
     private synchronized void submit() {
