@@ -63,11 +63,12 @@ public final class Probes {
 
         /** Returns the first argument of a type. */
         public <T> T argument(Class<T> type) {
-            return Arrays.stream(arguments)
-                    .filter(type::isInstance)
-                    .map(type::cast)
-                    .findFirst()
-                    .orElseThrow();
+            for (Object argument : arguments) {
+                if (type.isInstance(argument)) {
+                    return type.cast(argument);
+                }
+            }
+            throw new LinkageError(site.method + " has no argument of " + type);
         }
 
         /** Runs the remaining probes and the method. */

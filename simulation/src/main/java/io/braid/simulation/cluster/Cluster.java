@@ -115,9 +115,12 @@ public final class Cluster {
 
     /** Returns the machine of the calling thread, for use in probes. It is empty for other clusters and clients. */
     public Optional<Machine> caller() {
-        return machines.stream()
-                .filter(machine -> machine.process() == SimProcess.current())
-                .findFirst();
+        for (Machine machine : machines) {
+            if (machine.process() == SimProcess.current()) {
+                return Optional.of(machine);
+            }
+        }
+        return Optional.empty();
     }
 
     public String bootstrap() {

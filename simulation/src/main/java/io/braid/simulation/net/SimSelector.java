@@ -19,14 +19,20 @@ final class SimSelector extends AbstractSelector {
     /** A thread that polls this often without waiting lets other threads run. */
     private static final int POLLS_PER_TURN = 16;
 
-    /** Kafka's producer polls continuously during some outages. It then pauses for this time, or until an event. */
-    private static final long SPIN_PAUSE_NS = 10_000_000;
+    /**
+     * Kafka's clients poll continuously during some outages. After this many polls without an event, each further poll
+     * waits for an event or for at least {@link #SPIN_PAUSE_MS}.
+     */
+    private static final int SPIN_POLLS = 8;
+
+    private static final long SPIN_PAUSE_MS = 20;
 
     private final List<Key> keys = new ArrayList<>();
     private final Set<SelectionKey> selected = new LinkedHashSet<>();
     private SimThread waiter;
     private boolean woken;
     private int polls;
+    private int idlePolls;
 
     /** A simulated channel. */
     interface Source {
@@ -61,13 +67,7 @@ final class SimSelector extends AbstractSelector {
 
     @Override
     public int selectNow() {
-        if (++polls > POLLS_PER_TURN) {
-            boolean spins =
-                    !woken && collect() == 0 && Thread.currentThread().getName().startsWith("kafka-producer");
-            block(spins ? SPIN_PAUSE_NS : 0);
-        }
-        woken = false;
-        return collect();
+        return poll(0);
     }
 
     @Override
@@ -77,10 +77,26 @@ final class SimSelector extends AbstractSelector {
 
     @Override
     public int select(long ms) {
-        if (!woken && collect() == 0 && !Thread.currentThread().isInterrupted()) {
-            block(ms == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(ms));
+        return poll(ms == 0 ? Long.MAX_VALUE : ms);
+    }
+
+    private int poll(long timeoutMs) {
+        Thread caller = Thread.currentThread();
+        boolean spins = idlePolls >= SPIN_POLLS && isKafkaThread(caller.getName());
+        long waitMs = spins ? Math.max(timeoutMs, SPIN_PAUSE_MS) : timeoutMs;
+        int ready = collect();
+        boolean waits = waitMs > 0 && ready == 0 && !woken && !caller.isInterrupted();
+        if (waits || ++polls > POLLS_PER_TURN) {
+            block(waits ? TimeUnit.MILLISECONDS.toNanos(waitMs) : 0);
+            ready = collect();
         }
-        return selectNow();
+        idlePolls = ready == 0 ? idlePolls + 1 : 0;
+        woken = false;
+        return ready;
+    }
+
+    private static boolean isKafkaThread(String name) {
+        return name.startsWith("kafka-") || name.startsWith("consumer_background");
     }
 
     @Override
@@ -105,14 +121,17 @@ final class SimSelector extends AbstractSelector {
     }
 
     private int collect() {
-        for (SelectionKey cancelled : cancelledKeys()) {
-            keys.remove(cancelled);
-            selected.remove(cancelled);
-            deregister((Key) cancelled);
+        if (!cancelledKeys().isEmpty()) {
+            for (SelectionKey cancelled : cancelledKeys()) {
+                keys.remove(cancelled);
+                selected.remove(cancelled);
+                deregister((Key) cancelled);
+            }
+            cancelledKeys().clear();
         }
-        cancelledKeys().clear();
         int count = 0;
-        for (Key key : keys) {
+        for (int i = 0; i < keys.size(); i++) {
+            Key key = keys.get(i);
             key.ready = key.due();
             if (key.ready != 0) {
                 selected.add(key);

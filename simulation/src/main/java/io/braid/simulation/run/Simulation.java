@@ -50,6 +50,9 @@ final class Simulation {
         Probes.skip("org.apache.ratis.metrics.impl.MetricRegistriesImpl.addReporterRegistration", null);
         Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.registerAppInfo", null);
         Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.unregisterAppInfo", null);
+        // Nothing reads the metrics of Kafka's clients.
+        Probes.skip("org.apache.kafka.common.metrics.Sensor.shouldRecord", false);
+        Probes.skip("org.apache.kafka.common.metrics.Sensor.add", true);
         // Kafka's admin client repeats this lookup without backoff while a coordinator is unavailable.
         Probes.around("org.apache.kafka.clients.admin.internals.CoordinatorStrategy.handleResponse", call -> {
             Thread.sleep(50);

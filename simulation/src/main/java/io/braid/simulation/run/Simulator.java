@@ -34,12 +34,19 @@ public final class Simulator implements AutoCloseable {
             "-Xmn256m",
             "-XX:ReservedCodeCacheSize=240m", // also without the optimizing compiler
             "-XX:+UseSerialGC",
+            // Hundreds of threads take short turns, so small pages for the heap and the code cause many TLB misses.
+            "-XX:+IgnoreUnrecognizedVMOptions", // Only Linux has the next option.
+            "-XX:+UseTransparentHugePages",
+            "-XX:-UsePerfData",
+            "-XX:-UseDynamicNumberOfCompilerThreads",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-OmitStackTraceInFastThrow",
             // The standard output carries the responses.
             "-Xlog:disable",
             "-XX:-PrintWarnings",
             "-XX:+DisplayVMOutputToStderr",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
             // Equal identity hash codes give hash tables the same order in every JVM.
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:hashCode=2",
@@ -57,6 +64,11 @@ public final class Simulator implements AutoCloseable {
             "-Dio.netty.allocator.smallCacheSize=0",
             "-Dio.netty.allocator.normalCacheSize=0",
             "-Dio.netty.recycler.maxCapacityPerThread=0");
+
+    /** Keeps the memory of codecs and of ended threads for reuse, which avoids most page faults. */
+    private static final String GLIBC_TUNABLES = "glibc.malloc.arena_max=1:glibc.malloc.hugetlb=1"
+            + ":glibc.malloc.mmap_threshold=16777216:glibc.malloc.trim_threshold=268435456"
+            + ":glibc.pthread.stack_cache_size=536870912";
 
     private final List<String> launcher = Pinning.nextCore();
     private Process worker;
@@ -119,7 +131,8 @@ public final class Simulator implements AutoCloseable {
         command.addAll(OPTIONS);
         // Other agents, such as JaCoCo, must see the classes first.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-(javaagent:|agentpath:|XX:TieredStopAtLevel|Dbraid\\.simulation).*"))
+                .filter(option ->
+                        option.matches("-(javaagent:|agentpath:|XX:Tier|XX:\\w*Inline|Dbraid\\.simulation).*"))
                 .forEach(command::add);
         Path agent = writeAgent();
         command.addAll(List.of(
@@ -128,9 +141,9 @@ public final class Simulator implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Worker.class.getName()));
-        worker = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().putIfAbsent("GLIBC_TUNABLES", GLIBC_TUNABLES);
+        worker = builder.start();
         requests = new ObjectOutputStream(worker.getOutputStream());
         responses = new ObjectInputStream(worker.getInputStream());
     }
