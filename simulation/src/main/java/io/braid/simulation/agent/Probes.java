@@ -149,10 +149,12 @@ public final class Probes {
             try {
                 Class<?> owner = value.getClass();
                 Map<String, Field> fields = FIELDS.get(owner);
-                if (!fields.containsKey(name)) {
-                    fields.put(name, field(owner, name));
+                Field field = fields.get(name);
+                if (field == null) {
+                    field = field(owner, name);
+                    fields.put(name, field);
                 }
-                value = fields.get(name).get(value);
+                value = field.get(value);
             } catch (ReflectiveOperationException e) {
                 throw new LinkageError("cannot read " + path + " of " + from.getClass(), e);
             }

@@ -48,16 +48,7 @@ final class Simulation {
         // These registrations with the JVM would outlive a killed process.
         Probes.skip("io.micrometer.core.instrument.binder.jvm.JvmGcMetrics.bindTo", null);
         Probes.skip("org.apache.ratis.metrics.impl.MetricRegistriesImpl.addReporterRegistration", null);
-        Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.registerAppInfo", null);
-        Probes.skip("org.apache.kafka.common.utils.internals.AppInfoParser.unregisterAppInfo", null);
-        // Nothing reads the metrics of Kafka's clients.
-        Probes.skip("org.apache.kafka.common.metrics.Sensor.shouldRecord", false);
-        Probes.skip("org.apache.kafka.common.metrics.Sensor.add", true);
-        // Kafka's admin client repeats this lookup without backoff while a coordinator is unavailable.
-        Probes.around("org.apache.kafka.clients.admin.internals.CoordinatorStrategy.handleResponse", call -> {
-            Thread.sleep(50);
-            return call.proceed();
-        });
+        KafkaClients.adapt(world);
         Violation violation = world.kernel.run(world.newProcess("operator"), this::phases);
         if (hasEnded()) {
             // Netty caches a resolver until its event loop terminates, so a killed loop would retain the entire run.

@@ -28,6 +28,7 @@ public final class Simulator implements AutoCloseable {
 
     private static final List<String> OPTIONS = List.of(
             "-ea:io.braid...",
+            "-Xms1g",
             "-Xmx2g",
             // The optimizing compiler needs more CPU time for its first seeds than it saves in hundreds of others.
             "-XX:TieredStopAtLevel=1",
