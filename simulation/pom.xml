@@ -10,7 +10,7 @@
   <name>Braid :: simulation</name>
 
   <properties>
-    <!-- The number of seeds that the build runs. Override it with -Dsimulation.seeds=N. -->
+    <!-- The number of seeds that the release tests run. Override it with -Dsimulation.seeds=N. -->
     <simulation.seeds>2</simulation.seeds>
     <!-- The scale and log simulations run long enough for full JIT compilation to pay off. -->
     <braid.test.jit>-XX:+UseSerialGC</braid.test.jit>

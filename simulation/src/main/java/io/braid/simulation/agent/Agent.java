@@ -45,7 +45,9 @@ public final class Agent implements ClassFileTransformer {
     }
 
     static void rewriteAgain(Class<?> loaded) throws UnmodifiableClassException {
-        instrumentation.retransformClasses(loaded);
+        if (instrumentation != null) { // Without the agent, a probe only checks that its method exists.
+            instrumentation.retransformClasses(loaded);
+        }
     }
 
     @Override

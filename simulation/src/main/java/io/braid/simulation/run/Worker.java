@@ -2,6 +2,7 @@ package io.braid.simulation.run;
 
 import com.github.luben.zstd.Zstd;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
@@ -31,6 +32,8 @@ public final class Worker {
                 boolean ended = run(plan, in.readBoolean(), out);
                 send(out, ended && hasHeapForAnotherRun());
             }
+        } catch (EOFException e) {
+            // The parent has exited.
         } catch (Exception | Error e) {
             e.printStackTrace();
             System.exit(1);

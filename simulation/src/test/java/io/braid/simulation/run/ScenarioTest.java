@@ -1,23 +1,16 @@
 package io.braid.simulation.run;
 
+import static io.braid.simulation.run.SharedSimulator.SIMULATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.simulation.Outcome;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ScenarioTest {
-    private static final Simulator SIMULATOR = new Simulator();
-
     static Stream<String> names() {
         return Scenarios.ALL.stream().map(Scenario::name);
-    }
-
-    @AfterAll
-    static void close() {
-        SIMULATOR.close();
     }
 
     @ParameterizedTest

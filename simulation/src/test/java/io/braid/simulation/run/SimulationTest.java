@@ -1,5 +1,6 @@
 package io.braid.simulation.run;
 
+import static io.braid.simulation.run.SharedSimulator.SIMULATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.simulation.Outcome;
@@ -18,13 +19,23 @@ class SimulationTest {
     @Test
     @Tag("smoke")
     void invariantsHoldInAShortRun() {
-        try (Simulator simulator = new Simulator()) {
-            passingTrace(simulator, FIRST, "transactions,groups");
+        passingTrace(SIMULATOR, FIRST, "transactions,groups");
+    }
+
+    @Test
+    void invariantsHoldWithAllFeaturesAndTheRunDoesNotAffectTheNext() {
+        passingTrace(SIMULATOR, FIRST, "all");
+        assertThat(SIMULATOR.isWarm()).as("the run leaves its JVM reusable").isTrue();
+
+        try (Simulator fresh = new Simulator()) {
+            assertThat(passingTrace(SIMULATOR, FIRST, "transactions,groups"))
+                    .containsExactlyElementsOf(passingTrace(fresh, FIRST, "transactions,groups"));
         }
     }
 
     /** A fresh JVM replays the last seed while another runs all of them, so earlier runs must leave nothing behind. */
     @Test
+    @Tag("release")
     void invariantsHoldAndASeedGivesTheSameTraceInAnotherJvm() {
         long last = FIRST + SEEDS - 1;
         CompletableFuture<List<String>> fresh = CompletableFuture.supplyAsync(() -> {
@@ -49,10 +60,7 @@ class SimulationTest {
 
     @Test
     void applicationWithKafkaClientsKeepsTheRulesOfTheGeneratedPrograms() {
-        try (Simulator simulator = new Simulator()) {
-            assertThat(passingTrace(simulator, FIRST, "kafka-applications"))
-                    .anyMatch(line -> line.contains(": received "));
-        }
+        assertThat(passingTrace(SIMULATOR, FIRST, "kafka-applications")).anyMatch(line -> line.contains(": received "));
     }
 
     private static List<String> passingTrace(Simulator simulator, long seed, String features) {
