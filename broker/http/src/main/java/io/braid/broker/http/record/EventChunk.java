@@ -5,6 +5,7 @@ import io.braid.broker.http.Response;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Encodes the server-sent events that a stream writes together. Used by one thread at a time. */
@@ -16,6 +17,8 @@ final class EventChunk {
 
     private final RecordQuery query;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+
+    private String lastId;
 
     EventChunk(RecordQuery query) {
         this.query = query;
@@ -33,6 +36,15 @@ final class EventChunk {
         add(cursor, "warnings", out -> ScanWarning.write(out, warnings));
     }
 
+    /** Adds a warning that leaves the client's position unchanged. */
+    void addWarning(ScanWarning warning) {
+        write("warnings", out -> ScanWarning.write(out, Set.of(warning)), bytes);
+    }
+
+    Optional<String> lastId() {
+        return Optional.ofNullable(lastId);
+    }
+
     /** Reports the records that the expression has skipped since the previous chunk. */
     void addUnevaluated() {
         query.filter()
@@ -41,7 +53,8 @@ final class EventChunk {
     }
 
     private void add(String cursor, String event, JsonBody data) {
-        addText("id: " + query.tag().appendTo(cursor) + "\n");
+        lastId = query.tag().appendTo(cursor);
+        addText("id: " + lastId + "\n");
         write(event, data, bytes);
     }
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.KeySource.Found;
@@ -42,23 +43,36 @@ final class KeyReading {
     private final RecordDecoder decoder;
     private final ValueFormat format;
     private final ConcurrencyLimiter readings;
+    private final CursorEpochs epochs;
+    /** The parameter {@code from}, without its epochs. */
+    private final Optional<String> start;
+
     private long heldBytes;
 
     /** @param readings limits the reads that are not small */
-    KeyReading(Call call, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings) {
+    KeyReading(Call call, Cluster cluster, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings) {
         this.call = call;
         this.topic = topic;
         this.source = new KeySource(call);
         this.decoder = decoder;
         this.format = call.query().enumValue("as", ValueFormat.AUTO);
         this.readings = readings;
+        Optional<String[]> from = call.query().text("from").map(text -> text.split("~", 2));
+        this.start = from.map(parts -> parts[0]);
+        this.epochs = new CursorEpochs(
+                call.client(),
+                cluster,
+                topic,
+                from.filter(parts -> parts.length > 1)
+                        .map(parts -> Positions.parse(parts[1]))
+                        .orElse(Map.of()));
     }
 
     CompletableFuture<Response> history(byte[] key) {
         Query parameters = call.query();
         boolean backward = parameters.enumValue("direction", Direction.FORWARD) == Direction.BACKWARD;
         int limit = parameters.number("limit", HttpLimits.MAX_PAGE_ELEMENTS, 1, HttpLimits.MAX_PAGE_ELEMENTS);
-        String from = parameters.text("from", backward ? "latest" : "earliest");
+        String from = start.orElse(backward ? "latest" : "earliest");
         KeyQuery query = KeyQuery.history(topic.name(), key, limit).backward(backward);
         if (from.startsWith(LAST) || from.equals("latest")) {
             int count = from.equals("latest") ? 0 : lastCount(from, backward);
@@ -69,12 +83,26 @@ final class KeyReading {
             long nowMs = call.client().runtime().wallMs();
             query = query.fromTime(Math.max(0, Query.searchTime(from.substring(TIME.length()), nowMs)));
         } else if (!from.equals("earliest")) {
-            query = query.from(position(from, key));
+            return resume(query, position(from, key));
         } else if (backward) {
             throw HttpError.invalid("from=earliest has no earlier records; omit from, or omit direction=backward");
         }
+        return page(query);
+    }
+
+    private CompletableFuture<Response> resume(KeyQuery query, KeyPosition from) {
+        return epochs.read(from.offsets(), offsets -> {
+            heldBytes = 0;
+            return page(query.from(new KeyPosition(from.topicId(), offsets)));
+        });
+    }
+
+    private CompletableFuture<Response> page(KeyQuery query) {
+        int limit = query.maxRecords();
         return read(
-                query, pages -> isComplete(pages.get(0), limit), pages -> history(key, pages.get(0), backward, limit));
+                query,
+                pages -> isComplete(pages.get(0), limit),
+                pages -> history(query.keys().get(0), pages.get(0), query.backward(), limit));
     }
 
     private static int lastCount(String from, boolean backward) {
@@ -137,8 +165,8 @@ final class KeyReading {
                         history(forward.keys().get(0), reversed(newest, count), false, limit));
             }
             return readings.submit(call.holder(), () -> rewind(backward, newest.page(), count)
-                    .thenCompose(start -> readPage(
-                            forward.from(start), all -> history(forward.keys().get(0), all.get(0), false, limit))));
+                    .thenCompose(first -> readPage(
+                            forward.from(first), all -> history(forward.keys().get(0), all.get(0), false, limit))));
         });
     }
 
@@ -184,9 +212,12 @@ final class KeyReading {
                 RecordJson.write(out, record, format);
             }
             out.writeEndArray();
-            out.writeStringField("cursor", next.toText(key));
+            out.writeStringField("cursor", next.toText(key) + epochs.suffix(next.offsets()));
             out.writeBooleanField("end", all && !page.more());
             writeState(out, version, page);
+            if (epochs.truncated()) {
+                out.writeBooleanField("logTruncated", true);
+            }
             out.writeEndObject();
         });
         return version.isPresent() ? response.with("etag", '"' + version.get() + '"') : response;

@@ -187,7 +187,8 @@ final class KeyScan {
     }
 
     String cursor() {
-        return query.scans() ? RecordQuery.keyCursor(next, fromMs) : Positions.text(next);
+        return (query.scans() ? RecordQuery.keyCursor(next, fromMs) : Positions.text(next))
+                + query.epochs().suffix(next);
     }
 
     Set<ScanWarning> warnings() {

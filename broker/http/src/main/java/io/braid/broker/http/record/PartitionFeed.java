@@ -6,7 +6,6 @@ import io.braid.broker.reader.Position;
 import io.braid.broker.reader.Subscription;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -25,7 +24,7 @@ final class PartitionFeed implements EventFeed {
     private final RecordQuery query;
     private final RecordDecoder decoder;
     private final String format;
-    private final boolean sendsEpochs;
+
     private final Function<Map<Integer, Position>, Subscription> subscribe;
     private Subscription subscription; // null until the stream has started
     private Map<Integer, Position> start; // null afterward
@@ -39,7 +38,6 @@ final class PartitionFeed implements EventFeed {
             RecordQuery query,
             RecordDecoder decoder,
             String format,
-            boolean sendsEpochs,
             Function<Map<Integer, Position>, Subscription> subscribe,
             Map<Integer, Position> start,
             Set<ScanWarning> warnings) {
@@ -47,7 +45,7 @@ final class PartitionFeed implements EventFeed {
         this.query = query;
         this.decoder = decoder;
         this.format = format;
-        this.sendsEpochs = sendsEpochs;
+
         this.subscribe = subscribe;
         this.start = start;
         this.unsent = warnings;
@@ -57,18 +55,7 @@ final class PartitionFeed implements EventFeed {
     @Override
     public void addPosition(EventChunk chunk) {
         Map<Integer, Long> offsets = offsetsOf(start);
-        chunk.addPosition(Positions.text(offsets) + epochsOf(start), offsets);
-    }
-
-    /** Returns the suffix of an event id; see {@link TopicTag}. */
-    private String epochsOf(Map<Integer, Position> positions) {
-        StringJoiner text = new StringJoiner(",", "~", "").setEmptyValue("");
-        positions.forEach((partition, position) -> {
-            if (sendsEpochs && position.hasEpoch()) {
-                text.add(partition + ":" + position.epoch());
-            }
-        });
-        return text.toString();
+        chunk.addPosition(Positions.text(offsets) + query.epochs().text(start), offsets);
     }
 
     private static Map<Integer, Long> offsetsOf(Map<Integer, Position> positions) {
@@ -81,7 +68,7 @@ final class PartitionFeed implements EventFeed {
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
         if (!unsent.isEmpty()) {
             EventChunk chunk = new EventChunk(query);
-            chunk.addWarnings(Positions.text(offsetsOf(start)) + epochsOf(start), unsent);
+            chunk.addWarnings(Positions.text(offsetsOf(start)) + query.epochs().text(start), unsent);
             unsent = Set.of();
             return CompletableFuture.completedFuture(chunk);
         }
@@ -102,7 +89,7 @@ final class PartitionFeed implements EventFeed {
         if (sum(positions) != sentSum) {
             sentSum = sum(positions);
             Map<Integer, Long> offsets = offsetsOf(positions);
-            chunk.addPosition(Positions.text(offsets) + epochsOf(positions), offsets);
+            chunk.addPosition(Positions.text(offsets) + query.epochs().text(positions), offsets);
         }
         return chunk;
     }
@@ -151,7 +138,7 @@ final class PartitionFeed implements EventFeed {
         EventChunk chunk = new EventChunk(query);
         positions.put(page.partition(), page.nextPosition());
         Map<Integer, Long> offsets = offsetsOf(positions);
-        addEvents(chunk, page, offsets, epochsOf(positions), all);
+        addEvents(chunk, page, offsets, query.epochs().text(positions), all);
         positions.put(page.partition(), page.positionAt(offsets.get(page.partition())));
         return chunk;
     }

@@ -5,6 +5,7 @@ import io.braid.broker.http.Response;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Collects the records of one response. For {@code last:N}, it keeps the newest. Used by one thread at a time. */
 final class RecordPage {
@@ -37,6 +38,10 @@ final class RecordPage {
 
     Response toResponse(Map<Integer, Long> next, String cursor, Coverage coverage) {
         var unevaluated = query.filter().drainUnevaluated();
+        Set<ScanWarning> warnings = new TreeSet<>(coverage.warnings());
+        if (query.epochs().truncated()) {
+            warnings.add(ScanWarning.LOG_TRUNCATED);
+        }
         Response response = Response.json(out -> {
             out.writeStartObject();
             out.writeArrayFieldStart("records");
@@ -56,9 +61,9 @@ final class RecordPage {
             }
             out.writeBooleanField("start", coverage.start());
             out.writeBooleanField("end", coverage.end());
-            if (!coverage.warnings().isEmpty()) {
+            if (!warnings.isEmpty()) {
                 out.writeFieldName("warnings");
-                ScanWarning.write(out, coverage.warnings());
+                ScanWarning.write(out, warnings);
             }
             out.writeEndObject();
         });

@@ -1,6 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.HttpLimits;
+import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
@@ -11,11 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parameters of a request to read records. Immutable, except for the count in its filter.
+ * The parameters of a request to read records. Immutable, except for the count in its filter and its epochs.
  *
  * @param selection the partitions to read; a scan of an entire topic also selects those that are added later
  * @param tag the topic id for the positions in the response
@@ -27,6 +31,7 @@ record RecordQuery(
         RangeSet selection,
         Start start,
         TopicTag tag,
+        CursorEpochs epochs,
         RecordFilter filter,
         ValueFormat format,
         int limit,
@@ -105,6 +110,15 @@ record RecordQuery(
             return fromSource || positions.values().stream().anyMatch(offset -> offset > 0);
         }
 
+        private Start rewoundTo(Map<Integer, Long> offsets) {
+            if (kind == StartKind.CURSOR) {
+                return new Start(kind, number, positions, new ScanCursor(cursor.shards(), offsets, cursor.fromMs()));
+            }
+            Map<Integer, Long> rewound = new TreeMap<>(positions);
+            rewound.replaceAll(offsets::getOrDefault);
+            return new Start(kind, number, rewound, cursor);
+        }
+
         /** A scan starts over, because its positions in the source's shards have no meaning here. */
         private Start ofSource() {
             return new Start(kind, number, positions, new ScanCursor(List.of(), Map.of(), cursor.fromMs()), true);
@@ -117,9 +131,19 @@ record RecordQuery(
      * @param last the id of the last event that a reconnecting client received
      * @param wholeValues whether values are truncated only on request
      */
-    static RecordQuery of(
-            Query query, TopicImage topic, TopicTag tag, Optional<String> last, long nowMs, boolean wholeValues) {
-        return of(query, topic.name(), selection(query, topic), tag, last, nowMs, wholeValues);
+    static RecordQuery of(Call call, Cluster cluster, TopicImage topic, Optional<String> last, boolean wholeValues) {
+        Query query = call.query();
+        TopicTag tag = TopicTag.of(topic, cluster.image());
+        RecordQuery parsed = of(
+                query,
+                topic.name(),
+                selection(query, topic),
+                tag,
+                last,
+                call.client().runtime().wallMs(),
+                wholeValues);
+        Map<Integer, Long> epochs = tag.epochsIn(last.orElseGet(() -> query.text("from", "")));
+        return parsed.with(parsed.selection, parsed.start, new CursorEpochs(call.client(), cluster, topic, epochs));
     }
 
     /** Rejects the parameters that are invalid for any topic, except for the partitions. */
@@ -155,6 +179,7 @@ record RecordQuery(
                 partitions,
                 tag.isFromSource(from) ? start.ofSource() : start,
                 tag,
+                null, // the epochs need a topic
                 RecordFilter.of(query),
                 query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
@@ -165,8 +190,29 @@ record RecordQuery(
     }
 
     RecordQuery inPartition(int partition) {
-        return new RecordQuery(
-                RangeSet.range(partition, partition + 1), start, tag, filter, format, limit, maxBytes, maxValue);
+        return with(RangeSet.range(partition, partition + 1), start, epochs);
+    }
+
+    private RecordQuery with(RangeSet partitions, Start from, CursorEpochs checked) {
+        return new RecordQuery(partitions, from, tag, checked, filter, format, limit, maxBytes, maxValue);
+    }
+
+    /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */
+    Map<Integer, Long> offsets() {
+        if (scans()) {
+            return start.kind() == StartKind.CURSOR ? start.cursor().moved() : start.positions();
+        }
+        Map<Integer, Long> offsets = new TreeMap<>();
+        selection.stream()
+                .forEach(partition -> offsets.put(partition, start.positions().getOrDefault(partition, 0L)));
+        return offsets;
+    }
+
+    /** Runs a read with this query, whose start moves back if a log was truncated. See {@link CursorEpochs#read}. */
+    <T> CompletableFuture<T> checked(Function<RecordQuery, CompletableFuture<T>> read) {
+        return epochs.read(
+                offsets(),
+                common -> read.apply(epochs.truncated() ? with(selection, start.rewoundTo(common), epochs) : this));
     }
 
     /** Returns whether a query is short enough to parse on the event loop. */

@@ -328,7 +328,7 @@ final class RecordReading {
         Map<Integer, Long> next = merge.positions();
         return page.toResponse(
                 next,
-                Positions.text(next),
+                Positions.text(next) + query.epochs().suffix(next),
                 new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings));
     }
 }

@@ -88,19 +88,18 @@ public final class RecordRoutes {
     }
 
     private CompletableFuture<Response> readPage(Call call, TopicImage topic, boolean wholeValues) {
-        RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
+
         TopicTag tag = TopicTag.of(topic, cluster.image());
         if (tag.isStale(call.query().text("from", ""))) {
             throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
         }
-        RecordQuery query = RecordQuery.of(
-                call.query(),
-                topic,
-                tag,
-                Optional.empty(),
-                call.client().runtime().wallMs(),
-                wholeValues);
+        return RecordQuery.of(call, cluster, topic, Optional.empty(), wholeValues)
+                .checked(query -> readPage(call, topic, query));
+    }
+
+    private CompletableFuture<Response> readPage(Call call, TopicImage topic, RecordQuery query) {
+        RecordSource source = new RecordSource(call.client(), topic);
+        RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
         return new KeyFilters(call, cluster, source, query, decoder)
                 .page(readings)
                 .thenCompose(page -> {

@@ -7,10 +7,9 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
-import io.braid.broker.reader.Page;
+import io.braid.broker.http.record.CheckedFeed.Opened;
 import io.braid.broker.reader.Position;
 import io.braid.broker.reader.SharedReader;
-import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -20,11 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -111,15 +112,15 @@ record RecordStreams(
         authorize(caller, topic);
         RecordSource source = new RecordSource(call.client(), topic);
         RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
-        TopicTag tag = TopicTag.of(topic, cluster.image());
-        RecordQuery given = RecordQuery.of(call.query(), topic, tag, last, source.nowMs(), forApplications);
+        RecordQuery given = RecordQuery.of(call, cluster, topic, last, forApplications);
         boolean all = call.query().text("partition", "").isEmpty();
         OptionalInt home = forApplications && all
                 ? new KeyFilters(call, cluster, source, given, decoder).home()
                 : OptionalInt.empty();
-        RecordQuery query = home.isPresent() ? given.inPartition(home.getAsInt()) : given;
+        UnaryOperator<RecordQuery> confined = any -> home.isPresent() ? any.inPartition(home.getAsInt()) : any;
+        RecordQuery query = confined.apply(given);
         String position = last.orElse(call.query().text("from", ""));
-        boolean recreated = forApplications && tag.isStale(position);
+        boolean recreated = forApplications && query.tag().isStale(position);
         Runnable check = () -> {
             authorize(caller, topic);
             TopicImage now = cluster.image()
@@ -133,102 +134,80 @@ record RecordStreams(
                         "the partitions of topic " + topic.name() + " have changed; reconnect with the last event id");
             }
         };
-        return feed(call, source, query, decoder, tag.epochsIn(position)).thenApply(feed -> stream -> {
+        Function<String, CompletableFuture<Opened>> reopen = id -> call.client()
+                .offLoop(() -> openFeed(
+                        call,
+                        source,
+                        confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications)),
+                        decoder));
+        return openFeed(call, source, query, decoder).thenApply(opened -> stream -> {
+            EventFeed feed = new CheckedFeed(opened, reopen);
             EventChunk first = new EventChunk(query);
             first.addText(RETRY);
             if (recreated) {
-                first.addEvents(EventChunk.withoutId(
-                        "warnings", out -> ScanWarning.write(out, Set.of(ScanWarning.TOPIC_RECREATED))));
+                first.addWarning(ScanWarning.TOPIC_RECREATED);
             }
             feed.addPosition(first);
             new RecordEventStream(call, feed, stream, check, forApplications).start(first);
         });
     }
 
-    private CompletableFuture<EventFeed> feed(
-            Call call, RecordSource source, RecordQuery query, RecordDecoder decoder, Map<Integer, Long> epochs) {
+    private CompletableFuture<Opened> openFeed(
+            Call call, RecordSource source, RecordQuery query, RecordDecoder decoder) {
         KeyFilters keys = new KeyFilters(call, cluster, source, query, decoder);
-        Optional<byte[]> key = forApplications ? keys.storedKey() : Optional.empty();
-        boolean sendsEpochs =
-                query.tag().enabled() && cluster.image().metadataVersion() >= MetadataVersion.STREAM_STATE;
-        RecordQuery.Start start = query.start();
-        EventFeed.ByOffset byOffset = (offsets, warnings) -> new PartitionFeed(
+        boolean resumes = query.start().kind() == RecordQuery.StartKind.POSITIONS
+                && !query.start().fromSource()
+                && !query.scans()
+                && (forApplications || query.epochs().clientHasEpochs());
+        // A subscription waits for leaders, and reports a position outside the log, so it needs no lookup.
+        Supplier<EventFeed> resumed = () -> subscribe(keys, query.epochs().unchecked(query.offsets()), Set.of());
+        EventFeed.ByOffset live =
+                (offsets, warnings) -> subscribe(keys, query.epochs().handOver(offsets), warnings);
+        CompletableFuture<Optional<EventFeed>> indexed = keys.usesIndex()
+                ? query.checked(from -> new KeyFilters(call, cluster, source, from, decoder).feed(live))
+                : CompletableFuture.completedFuture(Optional.empty());
+        CompletableFuture<EventFeed> feed = resumes
+                ? indexed.exceptionally(failure -> Optional.empty()).thenApply(found -> found.orElseGet(resumed))
+                : indexed.thenCompose(found ->
+                        found.isPresent() ? CompletableFuture.completedFuture(found.get()) : withoutIndex(keys, live));
+        return feed.thenApply(opened -> new Opened(query, opened));
+    }
+
+    private CompletableFuture<EventFeed> withoutIndex(KeyFilters read, EventFeed.ByOffset live) {
+        RecordQuery query = read.query();
+        if (query.scans()) {
+            ScanSource shards =
+                    new ScanSource(read.call().client(), cluster, read.source().topic(), query.selection());
+            return readings.submit(
+                    read.call().holder(), () -> query.checked(from -> ScanFeed.open(shards, from, read.decoder())));
+        }
+        return query.checked(from -> RecordReading.range(read.source(), from.start(), from.partitions()))
+                .thenApply(range -> live.open(
+                        range.from(), ScanWarning.ofClamping(query.start().positions(), range.from())));
+    }
+
+    private EventFeed subscribe(KeyFilters read, Map<Integer, Position> start, Set<ScanWarning> warnings) {
+        Call call = read.call();
+        Optional<byte[]> key = forApplications ? read.storedKey() : Optional.empty();
+        return new PartitionFeed(
                 call.client(),
-                query,
-                decoder,
-                sendsEpochs + format(call.query(), query),
-                sendsEpochs,
-                from -> reader.subscribe(call.caller(), call.request().peer().loop(), source.topic(), from, key),
-                withEpochs(offsets, start, epochs),
+                read.query(),
+                read.decoder(),
+                format(call.query(), read.query()),
+                from -> reader.subscribe(
+                        call.caller(),
+                        call.request().peer().loop(),
+                        read.source().topic(),
+                        from,
+                        key),
+                start,
                 warnings);
-        boolean resumes = start.kind() == RecordQuery.StartKind.POSITIONS && !start.fromSource() && !query.scans();
-        Map<Integer, Long> resumed = new TreeMap<>();
-        if (resumes) {
-            query.partitions()
-                    .forEach(partition ->
-                            resumed.put(partition, start.positions().getOrDefault(partition, 0L)));
-        }
-        // The key index compares no epochs, so only a subscription can rewind a reader.
-        CompletableFuture<Optional<EventFeed>> fromIndex = keys.usesIndex() && !epochs.isEmpty()
-                ? hasDiverged(call, source.topic(), withEpochs(resumed, start, epochs))
-                        .thenComposeAsync(
-                                diverged -> diverged
-                                        ? CompletableFuture.completedFuture(Optional.empty())
-                                        : keys.feed(byOffset),
-                                call.client().executor())
-                : keys.feed(byOffset);
-        return fromIndex.thenCompose(indexed -> {
-            if (indexed.isPresent()) {
-                return CompletableFuture.completedFuture(indexed.get());
-            }
-            if (resumes && (forApplications || !epochs.isEmpty())) {
-                // The subscription reports a position outside the log, so a reconnect needs no lookup.
-                return CompletableFuture.completedFuture(byOffset.open(resumed, Set.of()));
-            }
-            return query.scans()
-                    ? readings.submit(
-                            call.holder(),
-                            () -> ScanFeed.open(
-                                    new ScanSource(call.client(), cluster, source.topic(), query.selection()),
-                                    query,
-                                    decoder))
-                    : RecordReading.range(source, query.start(), query.partitions())
-                            .thenApply(range -> byOffset.open(
-                                    range.from(),
-                                    ScanWarning.ofClamping(query.start().positions(), range.from())));
-        });
-    }
-
-    /** Adds the client's epochs to the offsets that are still at its start. */
-    private static Map<Integer, Position> withEpochs(
-            Map<Integer, Long> offsets, RecordQuery.Start start, Map<Integer, Long> epochs) {
-        Map<Integer, Position> positions = new TreeMap<>();
-        offsets.forEach((partition, offset) -> positions.put(
-                partition,
-                offset.equals(start.positions().get(partition)) && epochs.containsKey(partition)
-                        ? new Position(offset, (int) Math.min(Integer.MAX_VALUE, epochs.get(partition)))
-                        : Position.at(offset)));
-        return positions;
-    }
-
-    /** Also returns true after a failure, which a subscription then retries or reports. */
-    private CompletableFuture<Boolean> hasDiverged(Call call, TopicImage topic, Map<Integer, Position> positions) {
-        var loop = call.request().peer().loop();
-        CompletableFuture<Boolean> diverged = CompletableFuture.completedFuture(false);
-        for (Map.Entry<Integer, Position> at : positions.entrySet()) {
-            diverged = diverged.thenComposeAsync(
-                    found -> found || !at.getValue().hasEpoch()
-                            ? CompletableFuture.completedFuture(found)
-                            : reader.read(call.caller(), loop, topic, at.getKey(), at.getValue(), 1)
-                                    .thenApply(Page::truncated),
-                    loop);
-        }
-        return diverged.exceptionally(failure -> true);
     }
 
     /** Describes everything that the events of records without a schema depend on. The lengths keep the texts apart. */
     private static String format(Query parameters, RecordQuery query) {
         return query.format() + " " + query.maxValue() + " " + query.tag().enabled()
+                + query.epochs().isEnabled()
                 + FORMAT_PARAMETERS.stream()
                         .map(name -> parameters
                                 .text(name)

@@ -107,6 +107,11 @@ record ScanCursor(List<Shard> shards, Map<Integer, Long> moved, long fromMs) {
         return PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
     }
 
+    /** Returns the text with the epochs of the moved partitions. */
+    String text(CursorEpochs epochs) {
+        return text() + epochs.suffix(moved);
+    }
+
     /** Returns whether a scan from here finds every record. */
     boolean isStart() {
         return fromMs == ANY_TIME

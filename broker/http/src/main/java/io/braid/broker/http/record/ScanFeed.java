@@ -42,7 +42,7 @@ final class ScanFeed implements EventFeed {
 
     @Override
     public void addPosition(EventChunk chunk) {
-        chunk.addPosition(progress.cursor().text(), Map.of());
+        chunk.addPosition(progress.cursor().text(query.epochs()), Map.of());
     }
 
     @Override
@@ -67,13 +67,13 @@ final class ScanFeed implements EventFeed {
                 lane.isPresent() && chunk.hasRoom() && decoder.hasTime();
                 lane = progress.oldest()) {
             progress.read(lane.get(), query, decoder, record -> {
-                chunk.addRecord(progress.cursor().text(), record);
+                chunk.addRecord(progress.cursor().text(query.epochs()), record);
                 return chunk.hasRoom();
             });
         }
         Set<ScanWarning> warnings = progress.warnings();
         if (!warnings.equals(reported)) {
-            chunk.addWarnings(progress.cursor().text(), warnings);
+            chunk.addWarnings(progress.cursor().text(query.epochs()), warnings);
         } else if (chunk.size() == 0 && !progress.cursor().equals(before)) {
             addPosition(chunk);
         }

@@ -107,6 +107,6 @@ final class ScanReading {
                 progress.lanes().allMatch(Lane::atEnd),
                 progress.warnings());
         return CompletableFuture.completedFuture(
-                page.toResponse(Map.of(), progress.cursor().text(), coverage));
+                page.toResponse(Map.of(), progress.cursor().text(query.epochs()), coverage));
     }
 }

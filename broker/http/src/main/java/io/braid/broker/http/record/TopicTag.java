@@ -11,7 +11,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the
  * same name. The id follows the offsets: {@code 0:17,3:5@Xc0VbAq3TlWb8yFhJ1n5Zg}. A position without an id is valid for
- * any topic. An event id can end with the partitions' leader epochs, such as {@code ~0:2,3:1}. Immutable.
+ * any topic. An event id or a cursor can end with the partitions' leader epochs, such as {@code ~0:2,3:1}. Immutable.
  *
  * @param topicId the id of the topic that currently has the name
  * @param sourceId the id of the topic that a link copied it from, whose positions are valid as far as it was copied

@@ -9,6 +9,7 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ class StreamTruncationTest {
             append("kept");
             String keptId = lastId(readUntil(live, "kept"));
             String keptOffset = http.get(STREAM).header(NEXT);
+            List<String> keptPages = nextPages();
             int first = cluster.leader("lossy");
             cluster.stop(first);
             assertThat(http.send("HEAD", STREAM, "").header(NEXT)).isEqualTo(keptOffset);
@@ -53,6 +55,11 @@ class StreamTruncationTest {
             String events = readUntil(live, "lost");
             assertThat(events).doesNotContain("warnings");
             String lostId = lastId(events);
+            List<String> lostPages = nextPages();
+            String indexId = lastId(readUntil(follow(http, "key=k"), "lost"));
+            String firstId = lastId(readUntil(follow(http, "from=latest"), "0"));
+            Iterator<String> polling = follow(http, "key=k&from=key.");
+            readUntil(polling, "lost");
             String lostOffset = http.get(STREAM + "?offset=now").header(NEXT);
 
             cluster.stop(3 - first);
@@ -74,6 +81,9 @@ class StreamTruncationTest {
             TestHttpClient console = new TestHttpClient(cluster.node(3).adminAddress());
             for (Iterator<String> reader : List.of(
                     live,
+                    polling,
+                    follow(http, "key=k&lastEventId=" + indexId),
+                    follow(console, "lastEventId=" + firstId),
                     follow(http, "lastEventId=" + lostId),
                     follow(http, "key=k&lastEventId=" + lostId),
                     follow(console, "lastEventId=" + lostId))) {
@@ -81,6 +91,20 @@ class StreamTruncationTest {
                         .containsSubsequence("LOG_TRUNCATED", "replacement")
                         .doesNotContain("kept");
             }
+            for (String page : lostPages) {
+                assertThat(http.get(page).text())
+                        .as(page)
+                        .containsAnyOf("LOG_TRUNCATED", "logTruncated")
+                        .contains("replacement")
+                        .doesNotContain("kept");
+            }
+            for (String page : keptPages) {
+                assertThat(http.get(page).text())
+                        .as(page)
+                        .contains("replacement")
+                        .doesNotContain("warnings", "logTruncated", "kept");
+            }
+            assertThat(http.get(RECORDS + "?from=" + keptId + "999").text()).contains("LOG_TRUNCATED", "kept");
             for (String id : List.of(keptId, keptId + "&key=k", keptId.substring(0, keptId.indexOf('~')), "0:1")) {
                 assertThat(readUntil(follow(http, "lastEventId=" + id), "final"))
                         .contains("replacement")
@@ -91,6 +115,22 @@ class StreamTruncationTest {
                     .as("an epoch that the log has never had")
                     .containsSubsequence("LOG_TRUNCATED", "kept");
         }
+    }
+
+    /** Reads to the end with each kind of paged read, and returns the requests for the next pages. */
+    private List<String> nextPages() throws Exception {
+        List<String> requests = new ArrayList<>();
+        for (String first : List.of(
+                RECORDS + "?from=earliest",
+                RECORDS + "?from=latest",
+                RECORDS + "?key=k&from=earliest",
+                RECORDS + "?key=k&from=key.",
+                "/v1/topics/lossy/keys/k?from=earliest")) {
+            Reply page = Waits.await("a page of " + first).until(() -> http.get(first), reply -> reply.status() == 200);
+            requests.add(first.substring(0, first.lastIndexOf('=') + 1)
+                    + page.json().get("cursor").asText());
+        }
+        return requests;
     }
 
     private void append(String value) throws Exception {
