@@ -8,7 +8,6 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
-import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
@@ -81,7 +80,7 @@ public final class FetchHandler implements ApiHandler {
                 shardId -> shards.confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS),
                 new TopicNames(),
                 new SkippedRecords(metadata.runtime()),
-                new ReaderTrails.Reader(""),
+                null,
                 new ReplicaSelector(brokerId, rackAware),
                 readers,
                 PooledByteBufAllocator.DEFAULT,
@@ -164,7 +163,7 @@ public final class FetchHandler implements ApiHandler {
             return;
         }
         Optional<Client> known = ctx.connection().get(Client.class);
-        Client client = known.orElseGet(() -> newClient(ctx.connection(), ctx.clientId()));
+        Client client = known.orElseGet(() -> newClient(ctx.connection(), Caller.of(ctx)));
         client.fetches.add(ctx);
         if (client.fetches.size() == 1) {
             serve(client);
@@ -188,10 +187,10 @@ public final class FetchHandler implements ApiHandler {
         }
     }
 
-    private Client newClient(ConnectionState connection, String clientId) {
+    private Client newClient(ConnectionState connection, Caller caller) {
         Client client = new Client(
                 connection.eventLoop(),
-                service.forConnection(connection.principal(), clientId),
+                service.forConnection(caller),
                 new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()),
                 viewConsumers.new Connection());
         connection.put(client);

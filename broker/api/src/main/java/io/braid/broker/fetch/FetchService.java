@@ -1,12 +1,12 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.image.ClusterImage;
-import io.braid.protocol.Principal;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,7 +20,7 @@ import java.util.function.IntFunction;
  * @param hasLiveSession false while the controllers are unreachable, and may have elected other leaders
  * @param confirmLeader returns whether no other broker has replaced this one as the leader of a shard
  * @param names the topic name cache for view readers
- * @param consumer the identity under which the records that a connection misses are reported
+ * @param consumer the identity under which the records that a connection misses are reported, or null without a connection
  * @param readers runs reads that may block on disk
  * @param waiting the number of rounds that are waiting for data, for metrics
  */
@@ -39,7 +39,7 @@ record FetchService(
         FetchBudget budget,
         AtomicInteger waiting) {
     /** Returns the same service with a budget that also tracks the bytes held by one connection. */
-    FetchService forConnection(Principal user, String clientId) {
+    FetchService forConnection(Caller caller) {
         return new FetchService(
                 shards,
                 metadata,
@@ -47,12 +47,12 @@ record FetchService(
                 confirmLeader,
                 names,
                 skipped,
-                new ReaderTrails.Reader(SkippedRecords.applicationOf(clientId)),
+                SkippedRecords.newReader(caller),
                 selector,
                 readers,
                 allocator,
                 limits,
-                budget.forConnection(user),
+                budget.forConnection(caller.principal()),
                 waiting);
     }
 

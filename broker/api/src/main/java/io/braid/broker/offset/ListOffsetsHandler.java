@@ -74,12 +74,11 @@ public final class ListOffsetsHandler implements ApiHandler {
             List<PartitionLookup.RequestedPartition<OffsetQuery>> requested,
             ListOffsetsRequestData request) {
         boolean committed = request.isolationLevel() == READ_COMMITTED;
-        List<ListOffsetsPartitionResponse> found =
-                PartitionLookup.map(requested, a -> partition(a, committed, ctx.apiVersion()));
+        List<ListOffsetsPartitionResponse> found = PartitionLookup.map(requested, a -> partition(a, committed, ctx));
         Runnable repeat = ctx.confined(() -> {
             for (int i = 0; i < found.size(); i++) {
                 if (found.get(i) == null) {
-                    found.set(i, partition(requested.get(i), committed, ctx.apiVersion()));
+                    found.set(i, partition(requested.get(i), committed, ctx));
                 }
             }
             ctx.reply(response(requested, found));
@@ -164,7 +163,8 @@ public final class ListOffsetsHandler implements ApiHandler {
 
     /** Returns null if the lookup must wait for the object store. */
     private static ListOffsetsPartitionResponse partition(
-            PartitionLookup.RequestedPartition<OffsetQuery> a, boolean committed, short version) {
+            PartitionLookup.RequestedPartition<OffsetQuery> a, boolean committed, RequestContext ctx) {
+        short version = ctx.apiVersion();
         ListOffsetsPartitionResponse response = new ListOffsetsPartitionResponse();
         OffsetAndTimestamp found = UNKNOWN;
         if (a.error == Errors.NONE) {
@@ -189,7 +189,7 @@ public final class ListOffsetsHandler implements ApiHandler {
                     found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
                 if (a.snapshot.view().orElse(null) instanceof ViewedLog log) {
-                    log.onLookup(found.offset());
+                    log.onLookup(Caller.of(ctx), found.offset());
                 }
             } catch (SegmentDeletedException e) {
                 a.error = Errors.OFFSET_NOT_AVAILABLE; // a deleted segment or a slow store; the client retries

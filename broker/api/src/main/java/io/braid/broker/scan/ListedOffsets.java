@@ -55,7 +55,7 @@ final class ListedOffsets {
             return CompletableFuture.failedFuture(Errors.TOPIC_AUTHORIZATION_FAILED.exception());
         }
         Map<Integer, List<Integer>> byShard = shards.keySet().stream().collect(Collectors.groupingBy(shards::get));
-        OffsetLocator locator = new OffsetLocator(request, index -> shards.getOrDefault(index, -1));
+        OffsetLocator locator = new OffsetLocator(caller, request, index -> shards.getOrDefault(index, -1));
         CompletableFuture<Void> located = CompletableFuture.completedFuture(null);
         for (int shardId : request.shards()) {
             located = located.thenCompose(previous -> capture(shardId))

@@ -57,7 +57,7 @@ public final class LocateOffsetsHandler implements RespondingHandler<LocateOffse
             return CompletableFuture.completedFuture(failure(version, request, error));
         }
         TopicRanges selected = new TopicRanges(request.topicId(), request.partitions());
-        OffsetLocator locator = new OffsetLocator(request, topic.orElseThrow()::shardOf);
+        OffsetLocator locator = new OffsetLocator(caller, request, topic.orElseThrow()::shardOf);
         CompletableFuture<Void> located = CompletableFuture.completedFuture(null);
         for (int shardId : request.shards()) {
             located = located.thenCompose(previous -> capture(shardId, selected))

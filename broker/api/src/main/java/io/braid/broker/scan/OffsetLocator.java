@@ -1,5 +1,6 @@
 package io.braid.broker.scan;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.RangeSnapshot;
@@ -27,6 +28,7 @@ final class OffsetLocator {
     /** Scanning up to 1/n of the log needlessly is cheaper than an index lookup for each remaining partition. */
     private static final int NEGLIGIBLE_PART = 100;
 
+    private final Caller caller;
     private final LocateOffsetsRequest request;
     private final Map<Integer, Map<Integer, PartitionOffset>> offsetsByShard = new HashMap<>();
     private final List<ShardPosition> positions = new ArrayList<>();
@@ -43,7 +45,8 @@ final class OffsetLocator {
     /** Once {@link #firstLsn} is below this LSN, the position is the start of the log. */
     private long nearStartLsn;
 
-    OffsetLocator(LocateOffsetsRequest request, IntUnaryOperator shardOf) {
+    OffsetLocator(Caller caller, LocateOffsetsRequest request, IntUnaryOperator shardOf) {
+        this.caller = caller;
         this.request = request;
         request.shards().forEach(shardId -> offsetsByShard.put(shardId, new HashMap<>()));
         for (PartitionOffset offset : request.offsets()) {
@@ -100,7 +103,7 @@ final class OffsetLocator {
                 .log()
                 .marks()
                 .trails()
-                .onLookup(positions.get(positions.size() - 1).offset());
+                .onLookup(caller, positions.get(positions.size() - 1).offset());
     }
 
     /** @param given null if the request has no offset for the partition */

@@ -1,5 +1,6 @@
 package io.braid.broker.scan;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.fetch.FetchBudget;
 import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.ReaderTrails;
@@ -96,7 +97,7 @@ final class ScanConnection {
 
     void add(RequestContext request) {
         if (reader == null) {
-            reader = new ReaderTrails.Reader(SkippedRecords.applicationOf(request.clientId()));
+            reader = SkippedRecords.newReader(Caller.of(request));
         }
         queued.add(request);
         serve();

@@ -9,7 +9,6 @@ import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.RangeSnapshot;
-import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
@@ -81,7 +80,7 @@ class PackedSessionTest {
             shardId -> confirmed,
             new TopicNames(),
             new SkippedRecords(NodeRuntime.SYSTEM),
-            new ReaderTrails.Reader(""),
+            null,
             new ReplicaSelector(1, false),
             Runnable::run,
             UnpooledByteBufAllocator.DEFAULT,

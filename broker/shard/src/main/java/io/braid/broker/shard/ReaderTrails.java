@@ -1,7 +1,10 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.access.Caller;
+import io.braid.protocol.Principal;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,12 +30,25 @@ public final class ReaderTrails {
         CERTAIN
     }
 
+    /** All that the requests of one client have in common. The hash bounds the size of its client id. */
+    private record Client(Principal user, String host, int idHash) {
+        static Client of(Caller caller) {
+            return new Client(
+                    caller.principal(), caller.clientHost(), caller.clientId().hashCode());
+        }
+    }
+
+    /** An offset that one connection has looked up. */
+    private record Lookup(Client client, int port, long offset) {}
+
     /** One connection, compared by identity, because unrelated applications can share a client id. */
     public static final class Reader {
         private final String application;
+        private final Client client;
 
-        public Reader(String application) {
+        public Reader(String application, Caller caller) {
             this.application = application;
+            this.client = Client.of(caller);
         }
 
         public String application() {
@@ -52,17 +68,32 @@ public final class ReaderTrails {
 
     private final ArrayDeque<Trail> trails = new ArrayDeque<>(0);
 
-    /** The results of offset lookups since the last deletion. */
-    private final ArrayDeque<Long> starts = new ArrayDeque<>(0);
+    /** The lookups since the last deletion, each with the reader that has used it, or null. */
+    private final Map<Lookup, Reader> starts = new LinkedHashMap<>();
 
     /** Records an offset that a client has looked up, and at which it may start. */
-    public synchronized void onLookup(long offset) {
-        if (!starts.contains(offset)) {
-            starts.add(offset);
-        }
+    public synchronized void onLookup(Caller caller, long offset) {
+        int port = caller.isHttp() ? 0 : caller.remoteAddress().getPort();
+        starts.putIfAbsent(new Lookup(Client.of(caller), port, offset), null);
         if (starts.size() > MAX_STARTS) {
-            starts.remove();
+            starts.remove(starts.keySet().iterator().next());
         }
+    }
+
+    /**
+     * Returns whether a reader's client has looked up its start. Some clients fetch on another connection, so a lookup
+     * excuses any connection of its client, but only one.
+     */
+    private boolean useLookup(Reader reader, long offset) {
+        for (Map.Entry<Lookup, Reader> start : starts.entrySet()) {
+            if (start.getKey().offset == offset
+                    && start.getKey().client.equals(reader.client)
+                    && (start.getValue() == null || start.getValue().equals(reader) || reader.isHttp())) {
+                start.setValue(reader);
+                return true;
+            }
+        }
+        return false;
     }
 
     synchronized void onDeletion() {
@@ -71,7 +102,8 @@ public final class ReaderTrails {
 
     /**
      * Records a read from below a mark, and returns whether the reader has lost records. A loss is possible on the trail
-     * of another connection with the same application name, and at offset 0, which a group may have committed.
+     * of another connection with the same application name, at offset 0, which a group may have committed, and at an
+     * offset that another client has looked up, as a reset does.
      *
      * @param stamp the {@linkplain io.braid.log.retention.ExpiryHistory#stampFrom stamp} for the requested offset
      * @param from the requested offset, or {@link #NEW}
@@ -89,7 +121,9 @@ public final class ReaderTrails {
                     && trail.reader.application.equals(reader.application)) {
                 covered = true;
                 // An HTTP reader has no lasting connection, but it only moves forward.
-                boolean continues = reader.isHttp() ? from >= trail.requested : trail.reader.equals(reader);
+                boolean continues = reader.isHttp()
+                        ? trail.reader.client.equals(reader.client) && from >= trail.requested
+                        : trail.reader.equals(reader);
                 if (continues && (own == null || trail.requested > own.requested)) {
                     own = trail;
                 }
@@ -104,9 +138,10 @@ public final class ReaderTrails {
         if (trails.size() > MAX_TRAILS) {
             trails.remove();
         }
-        if (from == NEW || starts.contains(from)) {
+        if (from == NEW || useLookup(reader, from)) {
             return Loss.NONE;
         }
-        return covered || from == 0 ? Loss.POSSIBLE : Loss.CERTAIN;
+        boolean lookedUp = starts.keySet().stream().anyMatch(start -> start.offset == from);
+        return covered || lookedUp || from == 0 ? Loss.POSSIBLE : Loss.CERTAIN;
     }
 }

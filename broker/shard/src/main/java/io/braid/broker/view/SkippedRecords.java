@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.shard.ReaderTrails;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.EnumMap;
@@ -69,6 +70,11 @@ public final class SkippedRecords {
         }
         String name = INSTANCE.matcher(clientId).replaceAll("*");
         return name.length() <= MAX_NAME ? name : name.substring(0, MAX_NAME) + Integer.toHexString(name.hashCode());
+    }
+
+    /** Returns the identity of a new connection. */
+    public static ReaderTrails.Reader newReader(Caller caller) {
+        return new ReaderTrails.Reader(applicationOf(caller.clientId()), caller);
     }
 
     /** Reports one read, which {@code fields} describes as key=value pairs. */

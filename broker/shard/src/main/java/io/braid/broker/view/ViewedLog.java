@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.log.read.EpochEnd;
 import io.braid.log.read.LogOffsets;
@@ -35,8 +36,8 @@ public final class ViewedLog implements ReadableRecords {
     }
 
     /** Records that a client has looked up an offset, so that it has not lost the records that have already expired. */
-    public void onLookup(long offset) {
-        sharedLog.marks().trails().onLookup(offset);
+    public void onLookup(Caller caller, long offset) {
+        sharedLog.marks().trails().onLookup(caller, offset);
     }
 
     /** Returns {@link io.braid.log.retention.ExpiryHistory#stampFrom} for the view. May block. */

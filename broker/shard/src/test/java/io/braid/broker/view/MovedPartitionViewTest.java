@@ -2,7 +2,7 @@ package io.braid.broker.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.shard.ReaderTrails;
+import io.braid.broker.access.Caller;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
@@ -23,10 +23,12 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.read.OffsetAndTimestamp;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -182,7 +184,10 @@ class MovedPartitionViewTest {
                         names,
                         new ViewImage(view),
                         false)
-                .reportingTo(skipped, new ReaderTrails.Reader("reader"))
+                .reportingTo(
+                        skipped,
+                        SkippedRecords.newReader(
+                                new Caller(Principal.ANONYMOUS, "", new InetSocketAddress(0), "reader")))
                 .at(new SharedLogSnapshot(
                         0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
     }

@@ -234,6 +234,26 @@ class SkippedRecordsTest {
         assertThat(reports("unverified")).isEqualTo(before + 2);
     }
 
+    @Test
+    void lookupsOfOtherClientsExcuseNeitherAGroupNorACursorAtOffsetZero() throws Exception {
+        create("watched.a", 1);
+        create("watched.kept", 1);
+        createView("watched");
+        write("watched.a", "watched.kept");
+        expire("watched.a");
+        TopicPartition view = new TopicPartition("watched", 0);
+        long before = reports("unverified");
+        try (var monitor = node.consumer("client.id", "monitor")) {
+            assertThat(monitor.beginningOffsets(List.of(view))).containsEntry(view, 0L);
+        }
+
+        assertThat(read("watched", "0:0").get("records")).hasSize(1);
+        assertThat(read("watched", "earliest").get("records")).hasSize(1);
+        consume(view, 0);
+
+        assertThat(reports("unverified")).isEqualTo(before + 2);
+    }
+
     /** Reads as a group that has committed an offset, or none if it is negative. */
     private void consume(TopicPartition view, long committed) throws Exception {
         try (var consumer =
