@@ -144,6 +144,7 @@ public class FrameReadable implements Readable {
                 || tag == StreamStatus.TAG
                 || tag == StreamStateTag.TAG
                 || tag == LeaderEpochTag.TAG
+                || tag == TopicIdTag.TAG
                 || ViewQuery.isField(tag, size)
                 || (tag == CopiedEndQuery.TAG && size == 0)
                 || tag == RANGES_TAG
