@@ -144,7 +144,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Readers of views or scans on {{ $labels.instance }} miss records because of {{ $labels.cause }}.'
+          summary: 'Readers or mirror links on {{ $labels.instance }} miss records because of {{ $labels.cause }}.'
           runbook: docs/guides/troubleshoot.md#braidrecordsskipped
 
   - name: braid-storage

@@ -286,7 +286,7 @@ tests:
         alertname: BraidRecordsSkipped
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, cause: retention}
-            exp_annotations: {summary: Readers of views or scans on a miss records because of retention., runbook: docs/guides/troubleshoot.md#braidrecordsskipped}
+            exp_annotations: {summary: Readers or mirror links on a miss records because of retention., runbook: docs/guides/troubleshoot.md#braidrecordsskipped}
       - {eval_time: 70m, alertname: BraidRecordsSkipped, exp_alerts: []}
 
   - name: a certificate fires one alert for all listeners until it is renewed

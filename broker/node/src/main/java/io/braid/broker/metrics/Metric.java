@@ -564,7 +564,8 @@ enum Metric {
             Kind.COUNTER,
             "reads",
             "The number of times that a reader of a view or scan missed records"
-                    + " (retention, old_format or added_partitions), or may have (unverified).",
+                    + " (retention, old_format or added_partitions), or may have (unverified)."
+                    + " Also counts the copies that a mirror link could not check (unverified_copy).",
             "cause"),
     FETCH_BYTES_HELD(
             "braid.fetch.held.bytes",
