@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
@@ -171,10 +172,15 @@ final class RecordReading {
     /** Resolves the start offset of each partition, clamped to the available range. */
     static CompletableFuture<Range> range(
             RecordSource source, RecordQuery.Start start, Collection<Integer> partitions) {
-        return source.offsets(partitions, RecordSource.EARLIEST)
-                .thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
-                        .thenCompose(ends -> positions(source, start, starts, ends)
-                                .thenApply(from -> new Range(from, ends, from.equals(starts)))));
+        // A view always starts at 0. A lookup would declare a reader that resumes there to be new, and hide its losses.
+        CompletableFuture<Map<Integer, Long>> logStarts =
+                source.topic().isView() && start.kind() == RecordQuery.StartKind.POSITIONS
+                        ? CompletableFuture.completedFuture(
+                                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> 0L)))
+                        : source.offsets(partitions, RecordSource.EARLIEST);
+        return logStarts.thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
+                .thenCompose(ends -> positions(source, start, starts, ends)
+                        .thenApply(from -> new Range(from, ends, from.equals(starts)))));
     }
 
     private static CompletableFuture<Map<Integer, Long>> positions(

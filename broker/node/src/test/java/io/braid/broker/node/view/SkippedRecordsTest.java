@@ -235,7 +235,7 @@ class SkippedRecordsTest {
     }
 
     @Test
-    void lookupsOfOtherClientsDoNotExcuseAGroupAtOffsetZero() throws Exception {
+    void lookupsOfOtherClientsExcuseNeitherAGroupNorACursorAtOffsetZero() throws Exception {
         create("watched.a", 1);
         create("watched.kept", 1);
         createView("watched");
@@ -247,10 +247,11 @@ class SkippedRecordsTest {
             assertThat(monitor.beginningOffsets(List.of(view))).containsEntry(view, 0L);
         }
 
+        assertThat(read("watched", "0:0").get("records")).hasSize(1);
         assertThat(read("watched", "earliest").get("records")).hasSize(1);
         consume(view, 0);
 
-        assertThat(reports("unverified")).isEqualTo(before + 1);
+        assertThat(reports("unverified")).isEqualTo(before + 2);
     }
 
     /** Reads as a group that has committed an offset, or none if it is negative. */
