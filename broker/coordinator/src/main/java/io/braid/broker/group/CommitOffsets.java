@@ -34,7 +34,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
 
     private final RequestInfo from;
     private final GroupConfig config;
-    private final Predicate<String> mayRead;
+    private final CommitChecks checks;
     private final OffsetCommitResponseData response = new OffsetCommitResponseData();
 
     // Null before the first slice.
@@ -51,7 +51,8 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         super(request.groupId(), request, reply);
         this.from = from;
         this.config = config;
-        this.mayRead = mayRead;
+        this.checks =
+                new CommitChecks(request.groupId(), request.memberId(), request.generationIdOrMemberEpoch(), mayRead);
     }
 
     @Override
@@ -94,7 +95,7 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         Optional<TopicImage> topic = byId
                 ? context.image().topic(requested.topicId())
                 : context.image().topic(requested.name());
-        Errors topicError = topicError(byId, byId ? topic.map(TopicImage::name) : Optional.of(requested.name()), topic);
+        Errors topicError = checks.topicError(byId, topic, requested.name());
         if (topicError == Errors.UNKNOWN_TOPIC_ID
                 && response.unknownTaggedFields().isEmpty()) {
             MetadataVersionTag.add(response, context.image().version()); // shows whether the topic is deleted or new
@@ -121,12 +122,11 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
 
     private Errors commit(
             DecisionContext context, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
-        Errors error = partitionError(topic, partition);
-        error = error != Errors.NONE ? error : memberError(context, groupError, topic, partition);
+        int index = partition.partitionIndex();
+        Errors error = CommitChecks.partitionError(topic, index);
+        error = error != Errors.NONE ? error : checks.memberError(context, groupError, topic, index);
         error = error != Errors.NONE ? error : metadataError(partition);
-        error = error != Errors.NONE
-                ? error
-                : admission.check(topic, partition.partitionIndex(), partition.committedMetadata());
+        error = error != Errors.NONE ? error : admission.check(topic, index, partition.committedMetadata());
         if (error == Errors.NONE) {
             write(context, topic, partition);
         }
@@ -151,36 +151,6 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         return from.version() >= GROUP_NOT_FOUND_VERSION ? Errors.GROUP_ID_NOT_FOUND : Errors.ILLEGAL_GENERATION;
     }
 
-    /** Returns the member's validation error, unless the member may still commit this partition with a stale epoch. */
-    private Errors memberError(
-            DecisionContext context, Errors groupError, TopicImage topic, OffsetCommitRequestPartition partition) {
-        boolean outdated = groupError == Errors.STALE_MEMBER_EPOCH || groupError == Errors.ILLEGAL_GENERATION;
-        boolean held = outdated
-                && context.group(groupId())
-                        .filter(group -> group.mayCommitSince(
-                                request().memberId(),
-                                request().generationIdOrMemberEpoch(),
-                                topic,
-                                partition.partitionIndex()))
-                        .isPresent();
-        return held ? Errors.NONE : groupError;
-    }
-
-    private Errors topicError(boolean byId, Optional<String> name, Optional<TopicImage> topic) {
-        if (name.isPresent() && !mayRead.test(name.get())) {
-            return Errors.TOPIC_AUTHORIZATION_FAILED;
-        }
-        if (topic.isEmpty()) {
-            return byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        }
-        return Errors.NONE;
-    }
-
-    private Errors partitionError(TopicImage topic, OffsetCommitRequestPartition partition) {
-        boolean exists = partition.partitionIndex() >= 0 && partition.partitionIndex() < topic.partitionCount();
-        return exists ? Errors.NONE : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-    }
-
     private Errors metadataError(OffsetCommitRequestPartition partition) {
         return config.isMetadataTooLarge(partition.committedMetadata())
                 ? Errors.OFFSET_METADATA_TOO_LARGE
@@ -191,11 +161,8 @@ final class CommitOffsets extends GroupCall<OffsetCommitRequestData, OffsetCommi
         long expireMs = request().retentionTimeMs() < 0
                 ? CommittedOffset.NO_EXPIRY
                 : context.nowMs() + request().retentionTimeMs();
-        // Without an epoch, the group has not validated the member id.
-        String memberId =
-                request().generationIdOrMemberEpoch() < 0 ? "" : request().memberId();
         context.commitOffset(
-                memberId,
+                checks.validatedMember(),
                 new OffsetCommitted(
                         groupId(),
                         topic.name(),

@@ -27,7 +27,7 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
 
     private final RequestInfo from;
     private final GroupConfig config;
-    private final Predicate<String> mayRead;
+    private final CommitChecks checks;
     private final long stamp;
     private final long joinedMs;
 
@@ -47,7 +47,8 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
         super(request.groupId(), request, reply);
         this.from = from;
         this.config = config;
-        this.mayRead = mayRead;
+        this.checks =
+                new CommitChecks(request.groupId(), request.memberId(), request.generationIdOrMemberEpoch(), mayRead);
         this.stamp = stamp;
         this.joinedMs = joinedMs;
     }
@@ -118,10 +119,11 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
             TxnOffsetCommitResponseTopic result =
                     new TxnOffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
             for (TxnOffsetCommitRequestPartition partition : requested.partitions()) {
-                Errors error = topicError(byId, topic.map(TopicImage::name).orElse(requested.name()), topic, partition);
+                Errors error = checks.topicError(byId, topic, requested.name());
+                error = error != Errors.NONE ? error : partitionError(topic.get(), partition);
                 error = error != Errors.NONE
                         ? error
-                        : memberError(context, groupError, topic.get(), partition.partitionIndex());
+                        : checks.memberError(context, groupError, topic.get(), partition.partitionIndex());
                 error = error != Errors.NONE
                         ? error
                         : admission.checkPending(
@@ -165,31 +167,11 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
         return error == Errors.STALE_MEMBER_EPOCH ? Errors.ILLEGAL_GENERATION : error;
     }
 
-    /** Returns the group's error, unless the member has owned the partition since its stale epoch (KIP-1251). */
-    private Errors memberError(DecisionContext context, Errors groupError, TopicImage topic, int partition) {
-        boolean held = groupError == Errors.ILLEGAL_GENERATION
-                && context.group(groupId())
-                        .filter(group -> group.mayCommitSince(
-                                request().memberId(), request().generationIdOrMemberEpoch(), topic, partition))
-                        .isPresent();
-        return held ? Errors.NONE : groupError;
-    }
-
-    private Errors topicError(
-            boolean byId, String name, Optional<TopicImage> topic, TxnOffsetCommitRequestPartition partition) {
-        if ((topic.isPresent() || !byId) && !mayRead.test(name)) {
-            return Errors.TOPIC_AUTHORIZATION_FAILED;
-        }
-        if (topic.isEmpty()) {
-            return byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        }
-        if (partition.partitionIndex() < 0
-                || partition.partitionIndex() >= topic.get().partitionCount()) {
-            return Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        }
-        return config.isMetadataTooLarge(partition.committedMetadata())
+    private Errors partitionError(TopicImage topic, TxnOffsetCommitRequestPartition partition) {
+        Errors error = CommitChecks.partitionError(topic, partition.partitionIndex());
+        return error == Errors.NONE && config.isMetadataTooLarge(partition.committedMetadata())
                 ? Errors.OFFSET_METADATA_TOO_LARGE
-                : Errors.NONE;
+                : error;
     }
 
     private void write(
@@ -210,6 +192,6 @@ final class CommitOffsetsInTransaction extends GroupCall<TxnOffsetCommitRequestD
                                 CommitOrder.ofPendingCommit(
                                         context, lookup, groupId(), topic, partition.partitionIndex()),
                                 CommittedOffset.NO_EXPIRY)),
-                request().generationIdOrMemberEpoch() < 0 ? "" : request().memberId());
+                checks.validatedMember());
     }
 }
