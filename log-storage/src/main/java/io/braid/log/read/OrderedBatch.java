@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
 /**
@@ -29,6 +30,11 @@ public final class OrderedBatch {
     /** Returns the log-wide offset ({@link LogOffsets}) of the first record. The other records follow consecutively. */
     public long offset() {
         return offset;
+    }
+
+    /** Returns the log-wide offset after the batch. */
+    public long endOffset() {
+        return offset + BatchHeader.lastOffsetDelta(bytes, at) + 1;
     }
 
     public long topicIdMsb() {

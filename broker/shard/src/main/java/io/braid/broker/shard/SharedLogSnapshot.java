@@ -4,9 +4,11 @@ import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOffsets;
+import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.table.EpochTable;
 import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
 
 /**
  * A snapshot of a shard's entire log, across all topics. Immutable and usable from any thread.
@@ -30,6 +32,20 @@ public record SharedLogSnapshot(
     /** Returns the offset after the last entry. */
     public long endOffset() {
         return offsets().of(entries.nextLsn());
+    }
+
+    /** Reads the batches that overlap a range, which may end inside an entry; see {@link LogOrderReader#read}. */
+    public long read(
+            LogOrderReader reader,
+            long from,
+            long to,
+            int maxBytes,
+            LogOrderReader.Topics topics,
+            LogOrderReader.Sink sink)
+            throws IOException {
+        // In the older format, an entry has one LSN but spans many offsets.
+        long entryEnd = offsets().of(offsets().lsn(to - 1) + 1);
+        return Math.min(to, entries.read(reader, from, entryEnd, maxBytes, topics, sink));
     }
 
     /** Returns the shard's leader epoch of a batch. The header of a moved partition's batch has an unrelated epoch. */

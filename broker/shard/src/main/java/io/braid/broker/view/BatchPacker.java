@@ -12,9 +12,9 @@ import java.util.zip.CRC32C;
  * Repacks records from many small batches into a few batches with new offsets, or copies batches unchanged. New batches
  * have format v2, no compression and no producer id. Records are assembled in a small array that stays in the CPU
  * caches while it is filled, checksummed and copied into the response. Used by one thread, which must call
- * {@link #finish} or {@link #drop}.
+ * {@link #finish} or {@link #close}.
  */
-final class BatchPacker {
+final class BatchPacker implements AutoCloseable {
     /** The size at which a new batch is started. */
     private static final int FULL_BATCH_BYTES = 1 << 20;
 
@@ -290,10 +290,14 @@ final class BatchPacker {
         if (response.capacity() > 2 * response.writerIndex()) {
             response.capacity(response.writerIndex()); // The response may wait a long time before it is sent.
         }
-        return FetchedRecords.of(List.of(new FetchedRecords.Bytes(response)));
+        FetchedRecords batches = FetchedRecords.of(List.of(new FetchedRecords.Bytes(response)));
+        response = null;
+        return batches;
     }
 
-    void drop() {
+    /** Releases the batches, unless {@link #finish} has returned them. */
+    @Override
+    public void close() {
         if (response != null) {
             response.release();
         }

@@ -2,7 +2,6 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.LogStarts;
-import io.braid.log.read.LogOffsets;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
@@ -53,7 +52,7 @@ public final class ViewBatches {
     public long forEach(long fromOffset, long endOffset, int maxBytes, Visitor visitor) throws IOException {
         ViewTransactions transactions = reader.transactions(sharedLog);
         try (LogStarts.Reader starts = sharedLog.starts().reader()) {
-            return read(fromOffset, endOffset, maxBytes, next -> {
+            return sharedLog.read(reader.log(), fromOffset, endOffset, maxBytes, topics, next -> {
                 ByteBuffer stored = next.bytes();
                 if (BatchHeader.isControl(stored, next.at())
                         || !topics.contains(next.topicIdMsb(), next.topicIdLsb())) {
@@ -89,36 +88,23 @@ public final class ViewBatches {
     /** Returns the selected records below a committed offset as a consumer of the view sees them. The first record may exceed {@code maxBytes}. */
     public FetchedRecords select(OffsetSelection selection, long endOffset, int maxBytes, ByteBufAllocator alloc)
             throws IOException {
-        BatchPacker packer = new BatchPacker(alloc, maxBytes, EXPECTED_RESPONSE_BYTES);
-        boolean done = false;
-        try (LogStarts.Reader starts = sharedLog.starts().reader()) {
+        try (BatchPacker packer = new BatchPacker(alloc, maxBytes, EXPECTED_RESPONSE_BYTES);
+                LogStarts.Reader starts = sharedLog.starts().reader()) {
             long offset = selection.ceiling(0);
             ViewPass pass =
                     new ViewPass(sharedLog, packer, topics, starts, offset, null, reader.isAsStored(), selection);
+            LogOrderReader.Sink selected = next -> {
+                long distance = selection.ceiling(next.offset()) - (next.endOffset() - 1);
+                return distance > 0 ? distance < SEEK_OFFSETS : pass.take(next);
+            };
             while (offset < endOffset && !pass.isStopped()) {
-                offset = selection.ceiling(read(offset, endOffset, FIRST_READ_BYTES, next -> {
-                    long distance = selection.ceiling(next.offset())
-                            - next.offset()
-                            - BatchHeader.lastOffsetDelta(next.bytes(), next.at());
-                    return distance > 0 ? distance < SEEK_OFFSETS : pass.take(next);
-                }));
+                offset = selection.ceiling(
+                        sharedLog.read(reader.log(), offset, endOffset, FIRST_READ_BYTES, topics, selected));
             }
             if (pass.isStopped()) {
                 selection.onFull(pass.nextOffset());
             }
-            done = true;
             return packer.finish();
-        } finally {
-            if (!done) {
-                packer.drop();
-            }
         }
-    }
-
-    private long read(long fromOffset, long endOffset, int maxBytes, LogOrderReader.Sink sink) throws IOException {
-        LogOffsets offsets = sharedLog.offsets();
-        long entryEnd = offsets.of(offsets.lsn(endOffset - 1) + 1);
-        return Math.min(
-                endOffset, sharedLog.entries().read(reader.log(), fromOffset, entryEnd, maxBytes, topics, sink));
     }
 }

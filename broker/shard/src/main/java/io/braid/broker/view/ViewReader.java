@@ -16,7 +16,6 @@ import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OmittedBatches;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
-import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBufAllocator;
@@ -184,9 +183,8 @@ public final class ViewReader {
         }
         ViewTopics topics = topics(sharedLog);
         long records = Math.min(endOffset - scannedTo, maxBytes / EXPECTED_RECORD_BYTES + 1);
-        BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
-        boolean done = false;
-        try (LogStarts.Reader starts = sharedLog.starts().reader()) {
+        try (BatchPacker packer = new BatchPacker(alloc, maxBytes, (int) records * EXPECTED_RECORD_BYTES);
+                LogStarts.Reader starts = sharedLog.starts().reader()) {
             ViewPass pass = new ViewPass(
                     sharedLog,
                     packer,
@@ -215,12 +213,7 @@ public final class ViewReader {
             if (skipped != null && offset < expiryStamp) {
                 checkExpiry(sharedLog, expiryStamp, pass.firstFound() < 0 ? behind : pass.firstFound() + 1, behind);
             }
-            done = true;
             return packer.finish();
-        } finally {
-            if (!done) {
-                packer.drop();
-            }
         }
     }
 
@@ -278,7 +271,7 @@ public final class ViewReader {
         long[] reached = {scannedTo};
         try {
             return sharedLog.entries().read(log, scannedTo, endOffset, MAX_SCAN_BYTES, topics, batch -> {
-                reached[0] = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
+                reached[0] = batch.endOffset();
                 return pass.take(batch);
             });
         } catch (NotCachedException | StoreException e) {

@@ -3,7 +3,6 @@ package io.braid.broker.view;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
 import io.braid.log.read.ExpectedBatches;
-import io.braid.log.read.LogOffsets;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.SegmentSpan;
@@ -206,20 +205,16 @@ final class ViewScan {
 
     private long read(long from, long to, int maxBytes, LogOrderReader.Topics selected, BatchVisitor visitor)
             throws IOException {
-        LogOffsets offsets = sharedLog.offsets();
-        // In the older format, an entry has one LSN but spans many offsets.
-        long entryEnd = offsets.of(offsets.lsn(to - 1) + 1);
-        long next = sharedLog.entries().read(log, from, entryEnd, maxBytes, selected, batch -> {
+        return sharedLog.read(log, from, to, maxBytes, selected, batch -> {
             if (BatchHeader.isControl(batch.bytes(), batch.at())) {
                 return true;
             }
             sawBatch = true;
-            long end = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
+            long end = batch.endOffset();
             return BatchHeader.count(batch.bytes(), batch.at()) == end - batch.offset()
                     ? visitor.visit(batch, Math.max(from, batch.offset()), Math.min(to, end))
                     : visitEachRecord(batch, from, to, visitor);
         });
-        return Math.min(next, to);
     }
 
     /** Visits the records of a batch in which compaction has left holes. */
