@@ -70,8 +70,7 @@ class ClientArchitectureTest {
             "Frame",
             "BatchWalk",
             "RecordReader",
-            "RecordBodies",
-            "AbortedTransactions");
+            "RecordBodies");
     private static final Set<String> CORES = Set.of(
             "Accumulator",
             "PartitionState",
@@ -222,8 +221,9 @@ class ClientArchitectureTest {
     static final ArchRule consumerCoresUseNoThreadSocketOrClock = noClasses()
             .that(DescribedPredicate.<JavaClass>describe(
                     "cores of the consumer",
-                    c -> c.getPackageName().equals("io.braid.client.consumer")
-                            && CONSUMER_CORES.contains(c.getSimpleName())))
+                    c -> c.getPackageName().equals("io.braid.protocol.fetch")
+                            || (c.getPackageName().equals("io.braid.client.consumer")
+                                    && CONSUMER_CORES.contains(c.getSimpleName()))))
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.net..", "io.netty..", "java.util.concurrent..", "java.time..")

@@ -1,10 +1,12 @@
 package io.braid.client.consumer;
 
+import io.braid.protocol.fetch.FetchTarget;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /** The consumer's state for one assigned partition, about 200 bytes. Guarded by the {@link Fetcher}'s lock. */
-final class AssignedPartition {
+final class AssignedPartition implements FetchTarget {
     static final int NO_BROKER = -1;
     static final int NO_EPOCH = -1;
     static final long NO_OFFSET = -1;
@@ -88,6 +90,21 @@ final class AssignedPartition {
         this.partition = partition;
         this.key = partition;
         this.name = new TopicPartition(topic.name, partition);
+    }
+
+    @Override
+    public Uuid topicId() {
+        return topic.id;
+    }
+
+    @Override
+    public String topic() {
+        return topic.name;
+    }
+
+    @Override
+    public int partition() {
+        return partition;
     }
 
     /** Returns the broker to fetch from. */

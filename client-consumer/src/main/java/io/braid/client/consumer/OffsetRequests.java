@@ -2,6 +2,7 @@ package io.braid.client.consumer;
 
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
+import io.braid.protocol.fetch.OffsetLookups;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,8 +14,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -61,25 +60,16 @@ final class OffsetRequests {
     /** Looks up offsets. The future always completes normally, with a result for each query. */
     static CompletableFuture<Map<TopicPartition, Result>> offsets(
             BrokerLink link, Map<TopicPartition, Query> queries, IsolationLevel isolation, Duration timeout) {
-        ListOffsetsRequestData request =
-                new ListOffsetsRequestData().setReplicaId(CONSUMER).setIsolationLevel(isolation.id());
-        Map<String, ListOffsetsTopic> topics = new HashMap<>();
-        queries.forEach((at, query) -> topics.computeIfAbsent(at.topic(), name -> {
-                    ListOffsetsTopic topic = new ListOffsetsTopic().setName(name);
-                    request.topics().add(topic);
-                    return topic;
-                })
-                .partitions()
-                .add(new ListOffsetsPartition()
-                        .setPartitionIndex(at.partition())
-                        .setCurrentLeaderEpoch(query.leaderEpoch())
-                        .setTimestamp(query.timestamp())));
+        ListOffsetsRequestData request = OffsetLookups.request(queries.keySet(), (at, data) -> {
+            Query query = queries.get(at);
+            data.setCurrentLeaderEpoch(query.leaderEpoch()).setTimestamp(query.timestamp());
+        });
+        request.setIsolationLevel(isolation.id());
         return send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request, timeout, queries, response -> {
             Map<TopicPartition, Result> found = new HashMap<>();
-            ((ListOffsetsResponseData) response).topics().forEach(topic -> topic.partitions()
-                    .forEach(p -> found.put(
-                            new TopicPartition(topic.name(), p.partitionIndex()),
-                            result(p.errorCode(), p.offset(), p.timestamp(), p.leaderEpoch()))));
+            OffsetLookups.results((ListOffsetsResponseData) response)
+                    .forEach((at, p) ->
+                            found.put(at, result(p.errorCode(), p.offset(), p.timestamp(), p.leaderEpoch())));
             return found;
         });
     }

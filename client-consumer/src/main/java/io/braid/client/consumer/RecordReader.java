@@ -1,6 +1,7 @@
 package io.braid.client.consumer;
 
 import io.braid.client.RecordHeader;
+import io.braid.protocol.fetch.AbortFilter;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class RecordReader {
     private final long fromOffset;
     private final ByteBuffer buffer;
     private final boolean checkCrc;
-    private final AbortedTransactions aborted; // null with read_uncommitted
+    private final AbortFilter aborted; // null with read_uncommitted
     // Codec buffers; cached from the first compressed batch on.
     private BufferSupplier buffers = BufferSupplier.NO_CACHING;
 
@@ -58,15 +59,10 @@ final class RecordReader {
                 chunk.batches,
                 chunk.fromOffset,
                 checkCrc,
-                readCommitted ? new AbortedTransactions(chunk.aborted) : null);
+                readCommitted ? new AbortFilter(chunk.aborted) : null);
     }
 
-    RecordReader(
-            TopicPartition partition,
-            ByteBuffer batches,
-            long fromOffset,
-            boolean checkCrc,
-            AbortedTransactions aborted) {
+    RecordReader(TopicPartition partition, ByteBuffer batches, long fromOffset, boolean checkCrc, AbortFilter aborted) {
         this.partition = partition;
         this.buffer = batches;
         this.fromOffset = fromOffset;
@@ -122,7 +118,7 @@ final class RecordReader {
             if (BatchHeader.magic(buffer, batch) != BatchHeader.MAGIC) {
                 throw unreadable("unsupported batch format " + BatchHeader.magic(buffer, batch) + ", expected 2", null);
             }
-            boolean skipped = (aborted != null && aborted.covers(buffer, batch))
+            boolean skipped = (aborted != null && !aborted.isVisible(buffer, batch))
                     || BatchHeader.isControl(buffer, batch)
                     || BatchHeader.lastOffset(buffer, batch) < fromOffset;
             if (!skipped) {

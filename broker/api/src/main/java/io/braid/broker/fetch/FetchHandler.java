@@ -13,6 +13,7 @@ import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -24,7 +25,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -265,14 +265,14 @@ public final class FetchHandler implements ApiHandler {
         boolean byId = namesById(ctx);
         for (FetchRequestData.FetchTopic topic : request.topics()) {
             for (FetchRequestData.FetchPartition p : topic.partitions()) {
-                session.addOrGet(key(byId, topic.topicId(), topic.topic(), p.partition()))
+                session.addOrGet(FetchKey.of(byId, topic.topicId(), topic.topic(), p.partition()))
                         .update(p.fetchOffset(), p.partitionMaxBytes(), p.currentLeaderEpoch(), p.lastFetchedEpoch());
             }
         }
         InterestRemovals removals = new InterestRemovals(session);
         for (FetchRequestData.ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
-                session.forget(key(byId, topic.topicId(), topic.topic(), partition), removals);
+                session.forget(FetchKey.of(byId, topic.topicId(), topic.topic(), partition), removals);
             }
         }
         removals.submit(service.shards());
@@ -280,10 +280,6 @@ public final class FetchHandler implements ApiHandler {
 
     private static boolean namesById(RequestContext ctx) {
         return ctx.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
-    }
-
-    private static FetchKey key(boolean byId, Uuid id, String name, int partition) {
-        return byId ? new FetchKey(id, "", partition) : new FetchKey(Uuid.ZERO_UUID, name, partition);
     }
 
     private void run(Client client, RequestContext ctx, FetchSession session, boolean keeps, boolean fullResponse) {

@@ -6,6 +6,7 @@ import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.TopicImage;
 import io.braid.log.read.EpochEnd;
+import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;

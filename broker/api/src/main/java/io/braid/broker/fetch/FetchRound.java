@@ -12,6 +12,7 @@ import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;

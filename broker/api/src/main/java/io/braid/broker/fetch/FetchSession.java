@@ -3,6 +3,7 @@ package io.braid.broker.fetch;
 import io.braid.broker.handler.DataSignal;
 import io.braid.image.TopicImage;
 import io.braid.protocol.HeapMeter;
+import io.braid.protocol.fetch.FetchKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -4,6 +4,7 @@ import io.braid.broker.handler.DataSignal;
 import io.braid.broker.shard.replica.TopicInterest;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.protocol.fetch.FetchKey;
 import java.util.Queue;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.collections.IntHashSet;

@@ -1,6 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.image.TopicImage;
+import io.braid.protocol.fetch.FetchKey;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -2,6 +2,7 @@ package io.braid.broker.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.protocol.fetch.FetchKey;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;

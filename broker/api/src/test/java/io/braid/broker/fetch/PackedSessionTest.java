@@ -32,6 +32,7 @@ import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
+import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.ImmediateEventExecutor;

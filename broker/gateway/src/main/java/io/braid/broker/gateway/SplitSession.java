@@ -2,15 +2,15 @@ package io.braid.broker.gateway;
 
 import io.braid.broker.descriptor.NamedTopics;
 import io.braid.protocol.HeapMeter;
+import io.braid.protocol.fetch.FetchKey;
+import io.braid.protocol.fetch.IncrementalFetch;
 import io.braid.protocol.records.FetchedRecords;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -21,6 +21,7 @@ import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
 
 /**
  * The fetch session (KIP-227) of a gateway client. The client has at most one session, and the gateway keeps a session
@@ -32,9 +33,6 @@ import org.apache.kafka.common.protocol.Errors;
 final class SplitSession {
     /** The session id of a sessionless request. */
     static final int NONE = 0;
-
-    private static final int FIRST_EPOCH = 0;
-    private static final int NO_SESSION = -1;
 
     /** The errors that mean that another broker leads the partition, or soon will. */
     private static final Set<Errors> MOVED = Set.of(
@@ -48,19 +46,6 @@ final class SplitSession {
     private static final Set<Errors> SESSION_LOST = Set.of(
             Errors.FETCH_SESSION_ID_NOT_FOUND, Errors.INVALID_FETCH_SESSION_EPOCH, Errors.FETCH_SESSION_TOPIC_ID_ERROR);
 
-    /** A partition, identified by either topic name or topic id. */
-    private record Key(String topic, Uuid topicId, int partition) implements Comparable<Key> {
-        private static final Comparator<Key> ORDER = Comparator.comparingInt(Key::partition)
-                .thenComparing(Key::topicId)
-                .thenComparing(Key::topic);
-
-        /** Lets hash maps search colliding keys in logarithmic time. */
-        @Override
-        public int compareTo(Key other) {
-            return ORDER.compare(this, other);
-        }
-    }
-
     private static final class CachedPartition {
         FetchPartition requested;
         int leader = Routing.NO_BROKER;
@@ -69,33 +54,25 @@ final class SplitSession {
     }
 
     /** A session with one leader. */
-    private static final class LeaderSession {
-        int id; // in a session's first request, the id of the previous session, which the leader then closes
-        int epoch = FIRST_EPOCH;
-        final Set<Key> changed = new LinkedHashSet<>();
-        final Set<Key> forgotten = new LinkedHashSet<>();
+    private final class LeaderSession {
+        final IncrementalFetch<FetchKey> protocol;
         int rows;
 
-        LeaderSession(int id) {
-            this.id = id;
-        }
-
-        void onResponse(int sessionId) {
-            id = sessionId;
-            epoch = sessionId == NONE ? FIRST_EPOCH : epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
+        LeaderSession(int previousId) {
+            protocol = new IncrementalFetch<>(IncrementalFetch.Order.BY_TOPIC, byTopicId, previousId);
         }
     }
 
     private final int id;
     private final boolean byTopicId;
-    private int nextEpoch = FIRST_EPOCH + 1;
-    private final Map<Key, CachedPartition> rows = new LinkedHashMap<>();
+    private int nextEpoch = FetchMetadata.INITIAL_EPOCH + 1;
+    private final Map<FetchKey, CachedPartition> rows = new LinkedHashMap<>();
     private final Map<Integer, LeaderSession> leaderSessions = new HashMap<>();
     private long mapVersion = -1;
     private long heapBytes;
 
     // State of the response being built.
-    private final Map<Key, PartitionData> found = new LinkedHashMap<>();
+    private final Map<FetchKey, PartitionData> found = new LinkedHashMap<>();
     private boolean needsRetry;
     private Errors error = Errors.NONE;
     private boolean hasUpdates;
@@ -116,7 +93,8 @@ final class SplitSession {
      */
     SplitSession(int id, boolean byTopicId, SplitSession before) {
         this(id, byTopicId);
-        before.leaderSessions.forEach((broker, leg) -> leaderSessions.put(broker, new LeaderSession(leg.id)));
+        before.leaderSessions.forEach(
+                (broker, leg) -> leaderSessions.put(broker, new LeaderSession(leg.protocol.id())));
     }
 
     int id() {
@@ -150,7 +128,7 @@ final class SplitSession {
     }
 
     void advanceEpoch() {
-        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
+        nextEpoch = FetchMetadata.nextEpoch(nextEpoch);
     }
 
     /** Applies a request's added and forgotten partitions, and starts a new response. */
@@ -162,7 +140,7 @@ final class SplitSession {
         throttleMs = 0;
         for (FetchTopic topic : request.topics()) {
             for (FetchPartition partition : topic.partitions()) {
-                Key key = key(topic.topic(), topic.topicId(), partition.partition());
+                FetchKey key = key(topic.topic(), topic.topicId(), partition.partition());
                 CachedPartition row = rows.computeIfAbsent(key, k -> new CachedPartition());
                 if (row.requested == null) {
                     heapBytes += HeapMeter.sessionBytes(key.topic());
@@ -171,13 +149,13 @@ final class SplitSession {
                 if (row.leader == Routing.NO_BROKER) {
                     mapVersion = -1; // forces a leader lookup
                 } else {
-                    leaderSessions.get(row.leader).changed.add(key);
+                    leaderSessions.get(row.leader).protocol.touch(key);
                 }
             }
         }
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
             for (int partition : topic.partitions()) {
-                Key key = key(topic.topic(), topic.topicId(), partition);
+                FetchKey key = key(topic.topic(), topic.topicId(), partition);
                 CachedPartition removed = rows.remove(key);
                 if (removed != null) {
                     heapBytes -= HeapMeter.sessionBytes(key.topic());
@@ -187,16 +165,15 @@ final class SplitSession {
         }
     }
 
-    private Key key(String topic, Uuid topicId, int partition) {
-        return byTopicId ? new Key("", topicId, partition) : new Key(topic, Uuid.ZERO_UUID, partition);
+    private FetchKey key(String topic, Uuid topicId, int partition) {
+        return FetchKey.of(byTopicId, topicId, topic, partition);
     }
 
-    private void leave(Key key, CachedPartition row) {
+    private void leave(FetchKey key, CachedPartition row) {
         LeaderSession leg = leaderSessions.get(row.leader);
         if (leg != null) {
             leg.rows--;
-            leg.changed.remove(key);
-            leg.forgotten.add(key);
+            leg.protocol.remove(key, true);
         }
         row.leader = Routing.NO_BROKER;
     }
@@ -230,7 +207,7 @@ final class SplitSession {
         return parts;
     }
 
-    private void locate(ClusterMap map, Key key, CachedPartition row) {
+    private void locate(ClusterMap map, FetchKey key, CachedPartition row) {
         int leader = map.leader(key.topic(), key.topicId(), key.partition());
         row.exists = map.has(key.topic(), key.topicId(), key.partition());
         if (leader != row.leader) {
@@ -239,60 +216,32 @@ final class SplitSession {
             if (leader != Routing.NO_BROKER) {
                 LeaderSession leg = leaderSessions.computeIfAbsent(leader, broker -> new LeaderSession(NONE));
                 leg.rows++;
-                leg.forgotten.remove(key);
-                leg.changed.add(key);
+                leg.protocol.add(key);
             }
         }
     }
 
     private FetchRequestData part(
             ClusterMap map, int broker, LeaderSession leg, FetchRequestData request, int maxWaitMs) {
-        boolean whole = id == NONE || leg.epoch == FIRST_EPOCH;
-        FetchRequestData part = new FetchRequestData()
-                .setReplicaId(request.replicaId())
+        Iterable<FetchKey> led = () -> rows.entrySet().stream()
+                .filter(row -> row.getValue().leader == broker)
+                .map(Map.Entry::getKey)
+                .iterator();
+        Function<FetchKey, FetchPartition> position = key -> position(map, key);
+        FetchRequestData part =
+                id == NONE ? leg.protocol.nextWithoutSession(led, position) : leg.protocol.next(led, position);
+        return part.setReplicaId(request.replicaId())
                 .setReplicaState(request.replicaState())
                 .setMaxWaitMs(maxWaitMs)
                 .setMinBytes(request.minBytes())
                 .setMaxBytes(request.maxBytes())
-                .setIsolationLevel(request.isolationLevel())
-                .setSessionId(id == NONE ? NONE : leg.id)
-                .setSessionEpoch(id == NONE ? NO_SESSION : leg.epoch);
-        Map<Key, FetchTopic> topics = new LinkedHashMap<>();
-        if (whole) {
-            rows.forEach((key, row) -> {
-                if (row.leader == broker) {
-                    add(map, topics, key, row);
-                }
-            });
-        } else {
-            leg.changed.forEach(key -> add(map, topics, key, rows.get(key)));
-            part.setForgottenTopicsData(forgotten(leg.forgotten));
-        }
-        leg.changed.clear();
-        leg.forgotten.clear();
-        return part.setTopics(new ArrayList<>(topics.values()));
+                .setIsolationLevel(request.isolationLevel());
     }
 
-    private static void add(ClusterMap map, Map<Key, FetchTopic> topics, Key key, CachedPartition row) {
-        FetchPartition requested = row.requested;
-        topics.computeIfAbsent(
-                        new Key(key.topic(), key.topicId(), 0),
-                        k -> new FetchTopic().setTopic(k.topic()).setTopicId(k.topicId()))
-                .partitions()
-                .add(requested.setCurrentLeaderEpoch(
-                        map.epoch(key.topic(), key.topicId(), key.partition(), requested.currentLeaderEpoch())));
-    }
-
-    private static List<ForgottenTopic> forgotten(Set<Key> keys) {
-        Map<Key, ForgottenTopic> topics = new LinkedHashMap<>();
-        for (Key key : keys) {
-            topics.computeIfAbsent(
-                            new Key(key.topic(), key.topicId(), 0),
-                            k -> new ForgottenTopic().setTopic(k.topic()).setTopicId(k.topicId()))
-                    .partitions()
-                    .add(key.partition());
-        }
-        return new ArrayList<>(topics.values());
+    private FetchPartition position(ClusterMap map, FetchKey key) {
+        FetchPartition requested = rows.get(key).requested;
+        return requested.setCurrentLeaderEpoch(
+                map.epoch(key.topic(), key.topicId(), key.partition(), requested.currentLeaderEpoch()));
     }
 
     /** Processes a leader's response and takes ownership of its records. */
@@ -310,7 +259,7 @@ final class SplitSession {
         }
         LeaderSession leg = leaderSessions.get(broker);
         if (leg != null && id != NONE) {
-            leg.onResponse(response.sessionId());
+            leg.protocol.onResponse(response.sessionId());
         }
         for (FetchableTopicResponse topic : response.responses()) {
             for (PartitionData partition : topic.partitions()) {
@@ -319,7 +268,7 @@ final class SplitSession {
         }
     }
 
-    private void onPartition(ClusterMap map, Key key, PartitionData partition) {
+    private void onPartition(ClusterMap map, FetchKey key, PartitionData partition) {
         Errors partitionError = Errors.forCode(partition.errorCode());
         boolean unknown =
                 partitionError == Errors.UNKNOWN_TOPIC_OR_PARTITION || partitionError == Errors.UNKNOWN_TOPIC_ID;
@@ -345,10 +294,10 @@ final class SplitSession {
         }
     }
 
-    private void markChanged(Key key, CachedPartition row) {
+    private void markChanged(FetchKey key, CachedPartition row) {
         LeaderSession leg = leaderSessions.get(row.leader);
         if (leg != null) {
-            leg.changed.add(key);
+            leg.protocol.touch(key);
         }
     }
 
@@ -356,7 +305,7 @@ final class SplitSession {
     void onLost(int broker) {
         LeaderSession leg = leaderSessions.get(broker);
         if (leg != null) {
-            leg.epoch = FIRST_EPOCH;
+            leg.protocol.restart();
             needsRetry = true;
         }
     }
@@ -394,9 +343,9 @@ final class SplitSession {
         if (all) {
             rows.keySet().forEach(key -> found.computeIfAbsent(key, SplitSession::nothing));
         }
-        Map<Key, FetchableTopicResponse> topics = new LinkedHashMap<>();
+        Map<FetchKey, FetchableTopicResponse> topics = new LinkedHashMap<>();
         found.forEach((key, partition) -> topics.computeIfAbsent(
-                        new Key(key.topic(), key.topicId(), 0),
+                        key.withPartition(0),
                         k -> new FetchableTopicResponse().setTopic(k.topic()).setTopicId(k.topicId()))
                 .partitions()
                 .add(partition));
@@ -404,7 +353,7 @@ final class SplitSession {
         return response.setResponses(new ArrayList<>(topics.values()));
     }
 
-    private static PartitionData nothing(Key key) {
+    private static PartitionData nothing(FetchKey key) {
         return new PartitionData()
                 .setPartitionIndex(key.partition())
                 .setHighWatermark(-1)

@@ -1,6 +1,13 @@
 package io.braid.broker.reader;
 
+import io.braid.protocol.fetch.FetchTarget;
 import org.apache.kafka.common.Uuid;
 
 /** A partition of one incarnation of a topic. */
-record PartitionId(Uuid topicId, int partition) {}
+record PartitionId(Uuid topicId, int partition) implements FetchTarget {
+    /** Returns no name, because readers fetch by topic id. */
+    @Override
+    public String topic() {
+        return "";
+    }
+}

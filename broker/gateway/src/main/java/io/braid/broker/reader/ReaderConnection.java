@@ -62,13 +62,15 @@ final class ReaderConnection implements RequestSender {
     /** Adds a partition to a request. */
     static void add(FetchRequestData request, PartitionId id, Position from, int maxBytes) {
         request.topics()
-                .add(new FetchTopic()
-                        .setTopicId(id.topicId())
-                        .setPartitions(List.of(new FetchPartition()
-                                .setPartition(id.partition())
-                                .setFetchOffset(from.offset())
-                                .setLastFetchedEpoch(from.epoch())
-                                .setPartitionMaxBytes(maxBytes))));
+                .add(new FetchTopic().setTopicId(id.topicId()).setPartitions(List.of(entry(id, from, maxBytes))));
+    }
+
+    static FetchPartition entry(PartitionId id, Position from, int maxBytes) {
+        return new FetchPartition()
+                .setPartition(id.partition())
+                .setFetchOffset(from.offset())
+                .setLastFetchedEpoch(from.epoch())
+                .setPartitionMaxBytes(maxBytes);
     }
 
     /** Fetches records, which the caller must pass to {@link #decode}. */

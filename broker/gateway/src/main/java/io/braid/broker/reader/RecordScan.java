@@ -1,5 +1,6 @@
 package io.braid.broker.reader;
 
+import io.braid.protocol.fetch.AbortFilter;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
 import io.braid.protocol.records.RecordStream;
@@ -56,11 +57,11 @@ public final class RecordScan {
      */
     public static long forEach(
             ByteBuffer batches, List<AbortedTransaction> aborted, long from, Sink sink, LargeSink largeSink) {
-        AbortedBatches transactions = new AbortedBatches(aborted);
+        AbortFilter transactions = new AbortFilter(aborted);
         long next = from;
         int at = batches.position();
         for (RecordBatch batch : MemoryRecords.readableRecords(batches.slice()).batches()) {
-            boolean visible = transactions.isVisible(batch);
+            boolean visible = transactions.isVisible(batches, at);
             if (visible && batch.lastOffset() >= next && isTooLarge(batch, batches, at)) {
                 largeSink.accept(Math.max(next, batch.baseOffset()), batch.maxTimestamp(), batch.sizeInBytes());
             } else if (visible) {

@@ -4,20 +4,18 @@ import io.braid.broker.access.Caller;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.fetch.IncrementalFetch;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -145,11 +143,9 @@ final class SharedFetch {
         private final int leader;
         private final ReaderConnection connection = reader.connect(user, loop);
         private final Map<PartitionId, Followed> members = new LinkedHashMap<>();
-        /** The partitions whose offset or absence the leader does not know yet. */
-        private Set<PartitionId> changed = new LinkedHashSet<>();
+        private final IncrementalFetch<PartitionId> protocol =
+                new IncrementalFetch<>(IncrementalFetch.Order.AS_GIVEN, true, IncrementalFetch.NO_SESSION);
 
-        private int id;
-        private int epoch;
         private boolean waiting;
 
         Session(int leader) {
@@ -160,13 +156,13 @@ final class SharedFetch {
         void add(Followed partition) {
             partition.session = this;
             members.put(partition.id, partition);
-            changed.add(partition.id);
+            protocol.add(partition.id);
             endWait();
         }
 
         void remove(Followed partition) {
             members.remove(partition.id);
-            changed.add(partition.id);
+            protocol.remove(partition.id, true);
             if (members.isEmpty()) {
                 endWait();
             }
@@ -204,32 +200,18 @@ final class SharedFetch {
         }
 
         private FetchRequestData nextRequest() {
-            FetchRequestData request = new FetchRequestData()
+            return protocol.next(
+                            members.keySet(),
+                            id -> ReaderConnection.entry(id, members.get(id).position, PARTITION_BYTES))
                     .setMaxWaitMs(MAX_WAIT_MS)
                     .setMinBytes(1)
-                    .setMaxBytes(RESPONSE_BYTES)
-                    .setSessionId(id)
-                    .setSessionEpoch(epoch);
-            for (PartitionId partition : epoch == 0 ? members.keySet() : changed) {
-                Followed member = members.get(partition);
-                if (member == null) {
-                    request.forgottenTopicsData()
-                            .add(new ForgottenTopic()
-                                    .setTopicId(partition.topicId())
-                                    .setPartitions(List.of(partition.partition())));
-                } else {
-                    ReaderConnection.add(request, partition, member.position, PARTITION_BYTES);
-                }
-            }
-            changed = new LinkedHashSet<>(); // clearing would cost as much as the set's largest size
-            return request;
+                    .setMaxBytes(RESPONSE_BYTES);
         }
 
         private CompletableFuture<List<ReaderConnection.Result>> onResponse(FetchResponseData response) {
             waiting = false;
             Errors.forCode(response.errorCode()).maybeThrow();
-            id = response.sessionId();
-            epoch = id == 0 ? 0 : Math.max(1, epoch + 1);
+            protocol.onResponse(response.sessionId());
             return connection.decode(
                     response,
                     partition -> isAsFetched(partition) ? members.get(partition).position : null,
@@ -238,7 +220,7 @@ final class SharedFetch {
 
         /** Returns false for a partition that has left since the request, even if it has returned at another offset. */
         private boolean isAsFetched(PartitionId partition) {
-            return members.containsKey(partition) && !changed.contains(partition);
+            return members.containsKey(partition) && !protocol.isChanged(partition);
         }
 
         private void publish(List<ReaderConnection.Result> results) {
@@ -256,7 +238,7 @@ final class SharedFetch {
                     retry(partition);
                 } else if (result.page().next() > partition.position.offset()) {
                     partition.position = result.page().nextPosition();
-                    changed.add(partition.id);
+                    protocol.touch(partition.id);
                     members.put(partition.id, members.remove(partition.id)); // a sessionless fetch then serves it last
                     for (Tail tail : partition.tails) {
                         byLoop.computeIfAbsent(tail.fanout(), any -> new LinkedHashMap<>())

@@ -1,8 +1,8 @@
 package io.braid.broker.operations;
 
+import io.braid.protocol.fetch.OffsetLookups;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +18,7 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,25 +38,9 @@ public record PartitionOperations(RequestSender sender) {
             Collection<TopicPartition> partitions,
             IsolationLevel isolation,
             BiConsumer<TopicPartition, ListOffsetsPartition> query) {
-        Map<String, ListOffsetsTopic> topics = new LinkedHashMap<>();
-        for (TopicPartition partition : partitions) {
-            ListOffsetsPartition data = new ListOffsetsPartition().setPartitionIndex(partition.partition());
-            query.accept(partition, data);
-            topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-                    .partitions()
-                    .add(data);
-        }
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(-1)
-                .setIsolationLevel(isolation.id())
-                .setTopics(List.copyOf(topics.values()));
+        var request = OffsetLookups.request(partitions, query).setIsolationLevel(isolation.id());
         return sender.request(request, LIST_OFFSETS_VERSION, ListOffsetsResponseData.class)
-                .thenApply(response -> {
-                    Map<TopicPartition, ListOffsetsPartitionResponse> found = new LinkedHashMap<>();
-                    response.topics().forEach(topic -> topic.partitions()
-                            .forEach(one -> found.put(new TopicPartition(topic.name(), one.partitionIndex()), one)));
-                    return found;
-                });
+                .thenApply(OffsetLookups::results);
     }
 
     /** Describes the log directories, with the given partitions of each topic. */

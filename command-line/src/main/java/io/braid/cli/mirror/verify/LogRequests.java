@@ -5,17 +5,13 @@ import io.braid.broker.operations.RequestSender;
 import io.braid.cli.mirror.verify.ClusterReader.Result;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
+import io.braid.protocol.fetch.AbortFilter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -24,13 +20,10 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /** Builds ListOffsets and Fetch requests, and interprets their responses. Stateless. */
@@ -104,26 +97,22 @@ final class LogRequests {
      * @throws CorruptRecordException if a checksum is wrong, or if the records do not reach {@code offset}
      */
     static List<Batch> batches(PartitionData response, long offset, IsolationLevel isolation) {
-        Queue<AbortedTransaction> upcoming =
-                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-        upcoming.addAll(Objects.requireNonNullElse(response.abortedTransactions(), List.of()));
-        Set<Long> aborting = new HashSet<>();
+        AbortFilter filter = new AbortFilter(Objects.requireNonNullElse(response.abortedTransactions(), List.of()));
         List<Batch> batches = new ArrayList<>();
-        Records records = FetchResponse.recordsOrFail(response);
+        MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(response);
+        ByteBuffer bytes = records.buffer();
+        int at = bytes.position();
         for (RecordBatch batch : records.batches()) {
             batch.ensureValid();
-            while (!upcoming.isEmpty() && upcoming.element().firstOffset() <= batch.lastOffset()) {
-                aborting.add(upcoming.remove().producerId());
-            }
+            boolean visible = filter.isVisible(bytes, at);
+            at += batch.sizeInBytes();
             Outcome outcome = Outcome.COMMITTED;
-            if (batch.isControlBatch()) {
-                if (isAbortMarker(batch)) {
-                    aborting.remove(batch.producerId());
+            if (batch.isTransactional() && !batch.isControlBatch()) {
+                if (isolation == IsolationLevel.READ_UNCOMMITTED) {
+                    outcome = Outcome.UNDECIDED;
+                } else if (!visible) {
+                    outcome = Outcome.ABORTED;
                 }
-            } else if (batch.isTransactional() && isolation == IsolationLevel.READ_UNCOMMITTED) {
-                outcome = Outcome.UNDECIDED;
-            } else if (batch.isTransactional() && aborting.contains(batch.producerId())) {
-                outcome = Outcome.ABORTED;
             }
             if (batch.lastOffset() >= offset) {
                 batches.add(new Batch(batch, outcome));
@@ -133,10 +122,5 @@ final class LogRequests {
             throw new CorruptRecordException("the response has no complete batch at offset " + offset);
         }
         return batches;
-    }
-
-    private static boolean isAbortMarker(RecordBatch batch) {
-        Iterator<Record> records = batch.iterator();
-        return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
     }
 }

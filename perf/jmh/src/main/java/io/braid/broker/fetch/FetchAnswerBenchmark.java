@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.protocol.fetch.FetchKey;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.image.Configs;
 import io.braid.image.Placement;

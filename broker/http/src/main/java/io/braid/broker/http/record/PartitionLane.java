@@ -1,7 +1,7 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.reader.AbortedBatches;
 import io.braid.broker.reader.Fetched;
+import io.braid.protocol.fetch.AbortFilter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +39,11 @@ final class PartitionLane extends Lane {
                         large.lastOffset() + 1,
                         RecordBatch.NO_PARTITION_LEADER_EPOCH,
                         large.timestampMs())));
-        AbortedBatches aborted = new AbortedBatches(fetched.aborted());
+        AbortFilter aborted = new AbortFilter(fetched.aborted());
         ByteBuffer all = fetched.batches().slice();
         int at = 0;
         for (RecordBatch batch : MemoryRecords.readableRecords(all.slice()).batches()) {
-            boolean visible = aborted.isVisible(batch);
+            boolean visible = aborted.isVisible(all, at);
             if (batch.nextOffset() > from) {
                 batches.add(Batch.of(fetched.partition(), all.slice(at, batch.sizeInBytes()), from, visible));
             }

@@ -7,6 +7,7 @@ import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
 import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.sync.SourceCalls;
 import io.braid.broker.mirror.sync.SyncException;
+import io.braid.protocol.fetch.OffsetLookups;
 import io.braid.protocol.network.LeasedResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +24,6 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -82,30 +81,20 @@ record LeaderEnds(SourceConnection leader, Set<Long> compared) {
 
     /** Uses ListOffsets, because a fetch from a new leader can report an outdated high watermark (KIP-207). */
     private Map<TopicPartition, SourceEnd> highWatermarks(List<Query> queries) {
-        Map<String, ListOffsetsTopic> topics = new LinkedHashMap<>();
-        for (Query query : queries) {
-            topics.computeIfAbsent(query.name().topic(), name -> new ListOffsetsTopic().setName(name))
-                    .partitions()
-                    .add(new ListOffsetsRequestData.ListOffsetsPartition()
-                            .setPartitionIndex(query.name().partition())
-                            .setCurrentLeaderEpoch(query.leaderEpoch())
-                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
-        }
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                .setTimeoutMs(TIMEOUT_MS)
-                .setTopics(List.copyOf(topics.values()));
+        Map<TopicPartition, Integer> epochs = new LinkedHashMap<>();
+        queries.forEach(query -> epochs.put(query.name(), query.leaderEpoch()));
+        var request = OffsetLookups.request(
+                        epochs.keySet(), (name, data) -> data.setCurrentLeaderEpoch(epochs.get(name))
+                                .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP))
+                .setTimeoutMs(TIMEOUT_MS);
         var response = (ListOffsetsResponseData) SourceCalls.await("read the end offsets", leader.send(request));
         Map<TopicPartition, SourceEnd> ends = new HashMap<>();
-        for (var topic : response.topics()) {
-            for (var found : topic.partitions()) {
-                TopicPartition name = new TopicPartition(topic.name(), found.partitionIndex());
-                if (found.errorCode() != 0) {
-                    throw failure(name, Errors.forCode(found.errorCode()).name());
-                }
-                ends.put(name, new SourceEnd(found.offset(), false));
+        OffsetLookups.results(response).forEach((name, found) -> {
+            if (found.errorCode() != 0) {
+                throw failure(name, Errors.forCode(found.errorCode()).name());
             }
-        }
+            ends.put(name, new SourceEnd(found.offset(), false));
+        });
         queries.forEach(query -> partOf(ends, query));
         return ends;
     }

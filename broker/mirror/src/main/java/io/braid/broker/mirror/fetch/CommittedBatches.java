@@ -1,12 +1,9 @@
 package io.braid.broker.mirror.fetch;
 
+import io.braid.protocol.fetch.AbortFilter;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.Set;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 
 /**
@@ -26,20 +23,14 @@ final class CommittedBatches {
      * @param endOffset the offset after the last validated batch
      */
     static void clearTransactionalFlags(ByteBuffer records, long endOffset, List<AbortedTransaction> aborted) {
-        PriorityQueue<AbortedTransaction> later =
-                new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-        later.addAll(aborted);
-        Set<Long> aborting = new HashSet<>();
+        AbortFilter filter = new AbortFilter(aborted);
         long lastOffset = -1;
         for (int at = 0; lastOffset + 1 < endOffset; at += BatchHeader.sizeInBytes(records, at)) {
             lastOffset = BatchHeader.lastOffset(records, at);
-            while (!later.isEmpty() && later.peek().firstOffset() <= lastOffset) {
-                aborting.add(later.remove().producerId());
-            }
-            long producerId = BatchHeader.producerId(records, at);
+            boolean committed = filter.isVisible(records, at);
             if (BatchHeader.isControl(records, at)) {
-                aborting.remove(producerId);
-            } else if (BatchHeader.isTransactional(records, at) && !aborting.contains(producerId)) {
+                filter.endTransaction(BatchHeader.producerId(records, at));
+            } else if (committed && BatchHeader.isTransactional(records, at)) {
                 int attributes = BatchHeader.attributes(records, at) & ~BatchHeader.TRANSACTIONAL_FLAG;
                 BatchHeader.set(records, at, (short) attributes, BatchHeader.maxTimestamp(records, at));
             }

@@ -3,6 +3,7 @@ package io.braid.broker.mirror.fetch;
 import io.braid.broker.mirror.source.SourceConnection;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.protocol.fetch.OffsetLookups;
 import io.braid.protocol.network.LeasedResponse;
 import io.braid.protocol.stream.StreamStateTag;
 import java.util.ArrayList;
@@ -226,38 +227,25 @@ final class SourceBroker {
     /** Requests the log start offsets of partitions whose fetch offsets are out of range. */
     void findLogStarts(List<ActivePartition> lost) {
         Map<TopicPartition, ActivePartition> byName = new LinkedHashMap<>();
-        Map<String, ListOffsetsRequestData.ListOffsetsTopic> topics = new LinkedHashMap<>();
-        for (ActivePartition partition : lost) {
-            byName.put(partition.name, partition);
-            topics.computeIfAbsent(
-                            partition.name.topic(), name -> new ListOffsetsRequestData.ListOffsetsTopic().setName(name))
-                    .partitions()
-                    .add(new ListOffsetsRequestData.ListOffsetsPartition()
-                            .setPartitionIndex(partition.name.partition())
-                            .setCurrentLeaderEpoch(partition.leaderEpoch)
-                            .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP));
-        }
-        if (mode != FetchMode.KAFKA) {
-            topics.values().forEach(topic -> topic.partitions().forEach(one -> StreamStateTag.add(one, new byte[0])));
-        }
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                .setTimeoutMs(10_000)
-                .setTopics(List.copyOf(topics.values()));
-        link.then(connection.send(request), (reply, failure) -> {
+        lost.forEach(partition -> byName.put(partition.name, partition));
+        ListOffsetsRequestData request = OffsetLookups.request(byName.keySet(), (name, data) -> {
+            data.setCurrentLeaderEpoch(byName.get(name).leaderEpoch)
+                    .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
+            if (mode != FetchMode.KAFKA) {
+                StreamStateTag.add(data, new byte[0]);
+            }
+        });
+        link.then(connection.send(request.setTimeoutMs(10_000)), (reply, failure) -> {
             if (failure != null) {
                 fail(SourceConnector.describe(failure));
                 return;
             }
-            for (var topic : ((ListOffsetsResponseData) reply).topics()) {
-                for (var found : topic.partitions()) {
-                    TopicPartition name = new TopicPartition(topic.name(), found.partitionIndex());
-                    if (found.errorCode() == 0 && found.offset() >= 0 && byName.containsKey(name)) {
-                        StreamStateTag.in(found).ifPresent(byName.get(name).core::onStreamState);
-                        onLogStart(byName.remove(name), found.offset());
-                    }
+            OffsetLookups.results((ListOffsetsResponseData) reply).forEach((name, found) -> {
+                if (found.errorCode() == 0 && found.offset() >= 0 && byName.containsKey(name)) {
+                    StreamStateTag.in(found).ifPresent(byName.get(name).core::onStreamState);
+                    onLogStart(byName.remove(name), found.offset());
                 }
-            }
+            });
             byName.values().forEach(partition -> onLogStart(partition, -1));
             fetch();
         });
