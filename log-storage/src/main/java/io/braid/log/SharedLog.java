@@ -434,6 +434,11 @@ public final class SharedLog implements AutoCloseable {
         merger.advanceHorizon(lsn);
     }
 
+    /** Returns whether a new replica must copy the files, because replaying the entries would postpone the removal of deleted records. */
+    public boolean hasAgedDeadBytes() {
+        return merger.hasAgedDeadBytes();
+    }
+
     /**
      * Expires idle producers. Producers restored by replay carry
      * their record timestamps, so nothing expires until the log has been open for the expiration time.

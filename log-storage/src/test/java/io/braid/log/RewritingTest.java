@@ -128,6 +128,31 @@ class RewritingTest {
     }
 
     @Test
+    void copyOfTheFilesKeepsTheAgeOfDeadBytes() throws IOException {
+        long hourMs = 3600_000;
+        log.config = LogFixture.SMALL.withRewrite(new RewriteConfig(1, 1L << 40, 0.9, 20 * hourMs, 1L << 40, 100, 1));
+        log.reopen();
+        log.append(0, 1, 100);
+        log.append(1, 1, 5000);
+        deleteBelow(0, 1);
+        log.log.rollActive();
+        settle();
+        assertThat(log.log.hasAgedDeadBytes()).isFalse();
+        log.nowMs += 15 * hourMs;
+        settle();
+        assertThat(log.log.hasAgedDeadBytes()).isTrue();
+
+        Files.delete(log.path.resolve("shards/0/dead-since")); // A snapshot lacks this file.
+        log.reopen();
+        settle();
+        assertThat(log.events.rewritten).isEmpty();
+        log.nowMs += 2 * hourMs;
+        settle();
+
+        assertThat(log.events.rewritten).hasSize(1);
+    }
+
+    @Test
     void keepsLiveBatchesAndDropsDeadOnes() throws IOException {
         fill(6);
         for (int partition = 2; partition < PARTITIONS; partition++) {

@@ -196,7 +196,8 @@ final class Rewrites extends ArchiveJob {
                         nowMs);
             }
             return new ArchiveMerge(view, archive, segments, publisher.writer)
-                    .run(nowMs, publisher::hasEnded).stream().toList();
+                    .run(nowMs, publisher.replica.context.clock(), publisher::hasEnded).stream()
+                            .toList();
         } catch (CorruptSegmentException e) {
             for (CatalogEntry entry : inputs) {
                 archive.object(entry).discardCopy();

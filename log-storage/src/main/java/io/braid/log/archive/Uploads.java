@@ -141,7 +141,8 @@ final class Uploads extends ArchiveJob {
     private List<CatalogEntry> upload(List<Segment> inputs, CompactionView view, long nowMs) throws IOException {
         try {
             return new ArchiveMerge(view, publisher.replica.open(), inputs, publisher.writer)
-                    .run(nowMs, publisher::hasEnded).stream().toList();
+                    .run(nowMs, publisher.replica.context.clock(), publisher::hasEnded).stream()
+                            .toList();
         } catch (CorruptSegmentException | CorruptBatchException e) {
             // An object without the batch would replace the other replicas' intact copies.
             throw new IOException(

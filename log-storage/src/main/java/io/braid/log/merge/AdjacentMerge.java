@@ -22,7 +22,7 @@ import java.util.Optional;
 /**
  * Merges adjacent segments into one sorted segment file that can replace them. Used by one thread at a time; blocks.
  */
-final class AdjacentMerge implements MergeOutput {
+final class AdjacentMerge implements MergeOutput, MergeSlices.Merge {
     private final List<Segment> inputs;
     private final LogFiles files;
     private final LiveManifest manifest;
@@ -84,7 +84,8 @@ final class AdjacentMerge implements MergeOutput {
      *
      * @param maxBytes the read limit, which may be exceeded by one batch
      */
-    boolean advance(long maxBytes) throws IOException {
+    @Override
+    public boolean advance(long maxBytes) throws IOException {
         if (sources.all().isEmpty()) {
             retain();
         }
@@ -148,7 +149,8 @@ final class AdjacentMerge implements MergeOutput {
         writer.add(batch.lsn(), batch.filtered());
     }
 
-    long bytesRead() {
+    @Override
+    public long bytesRead() {
         return preparedBytes + (batches == null ? 0 : batches.bytesRead());
     }
 

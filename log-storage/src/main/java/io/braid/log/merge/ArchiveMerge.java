@@ -14,6 +14,7 @@ import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SortedWriter;
 import io.braid.log.table.TableReader;
+import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class ArchiveMerge implements MergeOutput {
     }
 
     /** Uploads the live batches. Returns empty if there are none. */
-    public Optional<CatalogEntry> run(long nowMs, BooleanSupplier canceled) throws IOException {
+    public Optional<CatalogEntry> run(long nowMs, NodeClock clock, BooleanSupplier canceled) throws IOException {
         try (TableReader reader = view.tables().reader();
                 sources) {
             partitions = reader;
@@ -76,7 +77,9 @@ public final class ArchiveMerge implements MergeOutput {
             }
             live = new RetentionSelector(reader, view.segments().compacted());
             SegmentMerge merge = new SegmentMerge(new AdjacentSegments(sources.all()), this::keeps, this);
-            while (!merge.advance(STEP_BYTES)) {
+            // Ordinary uploads must keep up with the producers, so only erasures yield.
+            boolean erases = inputs.stream().anyMatch(Segment::awaitsErasure);
+            while (!(erases ? MergeSlices.advance(merge, STEP_BYTES, clock) : merge.advance(STEP_BYTES))) {
                 if (canceled.getAsBoolean()) {
                     throw new SegmentDeletedException("the upload was canceled");
                 }

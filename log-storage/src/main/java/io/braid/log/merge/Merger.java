@@ -177,6 +177,11 @@ public final class Merger {
         return job == null && replaced.isEmpty();
     }
 
+    /** See {@link SegmentUsages#hasAgedDeadBytes}. */
+    public boolean hasAgedDeadBytes() {
+        return usage.hasAgedDeadBytes();
+    }
+
     /** Makes a scan due after the usual interval, although no data has died. */
     public void requestScan() {
         changed = true;
@@ -406,7 +411,7 @@ public final class Merger {
     private void copy(AdjacentMerge copying, long granted) throws IOException {
         long before = copying.bytesRead();
         try {
-            if (copying.advance(granted)) {
+            if (MergeSlices.advance(copying, granted, context.clock())) {
                 results.add(() -> copied |= job == copying);
             }
         } finally {

@@ -7,7 +7,7 @@ import java.io.IOException;
  * Applies a selector to every input batch and writes the survivors. Each {@link #advance} reads a bounded number of bytes, so that the
  * caller can throttle the merge. Owned by one thread at a time; blocks.
  */
-final class SegmentMerge {
+final class SegmentMerge implements MergeSlices.Merge {
     private final MergeInput input;
     private final BatchSelector rule;
     private final MergeOutput output;
@@ -19,13 +19,13 @@ final class SegmentMerge {
         this.output = output;
     }
 
-    /**
-     * Continues the merge.
-     *
-     * @param maxBytes the read limit, which may be exceeded by one batch
-     * @return whether the merge is complete
-     */
-    boolean advance(long maxBytes) throws IOException {
+    @Override
+    public long bytesRead() {
+        return input.bytesRead();
+    }
+
+    @Override
+    public boolean advance(long maxBytes) throws IOException {
         long limit = input.bytesRead() + maxBytes;
         boolean more = true;
         while (more && input.bytesRead() < limit) {

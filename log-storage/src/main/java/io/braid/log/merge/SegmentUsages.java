@@ -31,6 +31,7 @@ final class SegmentUsages {
 
     private final long maxDeadAgeMs;
     private final DeadClocks clocks;
+    private volatile boolean aged;
     private Map<Segment, SegmentUsage> bySegment = new HashMap<>();
 
     SegmentUsages(Path directory, long maxDeadAgeMs) {
@@ -41,6 +42,11 @@ final class SegmentUsages {
     /** Returns a segment's usage, or null if the segment was deleted or its index is corrupt. */
     SegmentUsage of(Segment segment) {
         return bySegment.get(segment);
+    }
+
+    /** Returns whether dead bytes had reached an eighth of their maximum age at the last update. Any thread. */
+    boolean hasAgedDeadBytes() {
+        return aged;
     }
 
     /**
@@ -90,6 +96,8 @@ final class SegmentUsages {
             return false; // the snapshot is outdated
         }
         clocks.save(current, nowMs);
+        aged = current.values().stream()
+                .anyMatch(usage -> usage.deadSinceMs() >= 0 && usage.deadSinceMs() <= countBeforeMs);
         markOverdueCompacted(nowMs);
         return complete;
     }

@@ -11,7 +11,8 @@ import java.nio.file.StandardOpenOption;
  * blocks.
  */
 final class SortedOutput implements AutoCloseable {
-    private static final int BUFFER_BYTES = 1 << 20;
+    /** A larger write would keep requests from this processor for a millisecond or more. */
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private final FileChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);

@@ -69,8 +69,8 @@ final class SharedLogStore implements ShardStore {
     }
 
     @Override
-    public boolean hasSmallSnapshot() {
-        return archiveAppliedLsn() > 0;
+    public boolean prefersSnapshot() {
+        return archiveAppliedLsn() > 0 || log.hasAgedDeadBytes();
     }
 
     @Override

@@ -38,7 +38,7 @@ final class FetchResponder {
         Errors error = validate(leader, fetch);
         Optional<EpochEndLsn> divergence = error == Errors.NONE ? divergence(fetch) : Optional.empty();
         long startLsn = store.startLsn();
-        boolean copies = fetch.fetchLsn() < startLsn || (fetch.fetchLsn() == 0 && store.hasSmallSnapshot());
+        boolean copies = fetch.fetchLsn() < startLsn || (fetch.fetchLsn() == 0 && store.prefersSnapshot());
         if (error == Errors.NONE && divergence.isEmpty() && copies) {
             error = Errors.OFFSET_OUT_OF_RANGE;
         }

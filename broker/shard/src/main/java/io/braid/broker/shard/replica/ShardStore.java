@@ -53,8 +53,8 @@ public interface ShardStore {
     /** Returns the lowest LSN from which all entries can be read. */
     long startLsn();
 
-    /** Returns whether the archive lets a snapshot omit entries, so that an empty follower should copy one. */
-    default boolean hasSmallSnapshot() {
+    /** Returns whether an empty follower should copy a snapshot, which omits archived entries and keeps the age of deleted ones. */
+    default boolean prefersSnapshot() {
         return false;
     }
 
