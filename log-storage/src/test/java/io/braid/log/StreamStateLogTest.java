@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogFormats;
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.entry.EntryRun;
 import io.braid.log.table.CopyNote;
 import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +88,33 @@ class StreamStateLogTest extends CompactedLog {
         assertThat(states().get(0).forgottenEpoch()).isZero();
     }
 
+    @Test
+    void compactedBatchesStillYieldTheStateAndDoNotAccumulate() throws IOException {
+        Random random = new Random(1);
+        for (int sequence = 0; sequence < 100; sequence++) {
+            change(
+                    0,
+                    StreamChange.of(new NamedProducer(random.nextInt(8), 0, sequence), null, false),
+                    random.ints(1 + random.nextInt(3), 0, 4)
+                            .mapToObj(key -> record("k" + key, "v"))
+                            .toList());
+            if (sequence % 20 == 19) {
+                compact();
+
+                ByteBuffer batches = EntryRun.takeBytes(
+                        view(0).read(0, 1 << 20, true, view(0).nextOffset(), UnpooledByteBufAllocator.DEFAULT));
+                StreamState copy = StreamState.NONE;
+                for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
+                    copy = copy.after(batches, at);
+                }
+                assertThat(copy).usingRecursiveComparison().isEqualTo(states().get(0));
+                assertThat(MemoryRecords.readableRecords(batches).batches())
+                        .hasSizeLessThan(16)
+                        .allMatch(batch -> batch.isValid());
+            }
+        }
+    }
+
     private void changeRandomly(Random random) {
         for (int i = 0; i < 4; i++) {
             int partition = random.nextInt(2);
@@ -99,7 +130,11 @@ class StreamStateLogTest extends CompactedLog {
     }
 
     private void change(int partition, StreamChange change) {
-        ByteBuffer batch = change.batch(1, (short) 0, List.of(record("k", "v")));
+        change(partition, change, List.of(record("k", "v")));
+    }
+
+    private void change(int partition, StreamChange change, List<SimpleRecord> records) {
+        ByteBuffer batch = change.batch(1, (short) 0, records);
         BatchHeader.setBaseOffset(batch, 0, log.log.partitions().nextOffset(row(partition)));
         BatchHeader.setLeaderEpoch(batch, 0, 0);
         append(partition, batch);

@@ -1,10 +1,12 @@
 package io.braid.log.compact;
 
 import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
 import io.braid.protocol.records.EndOfTransaction;
 import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -53,6 +55,7 @@ public final class LatestRecordSelector {
     /** Null unless the partition is a copy of an {@link Original}. */
     private Survivors.Source original;
 
+    private StreamState stream = StreamState.NONE;
     private BatchCleaner cleaner;
     private long dirtyOffset;
     private long endOffset;
@@ -95,6 +98,11 @@ public final class LatestRecordSelector {
     /** See {@link CompactionPolicy#keepsCommitMarkers}. */
     public void keepCommitMarkers(boolean keep) {
         unmarked = keep ? new LongHashSet() : null;
+    }
+
+    /** Keeps a marker for each removed batch on which the stream's state depends. */
+    public void keepChangesOf(StreamState state) {
+        stream = state;
     }
 
     /** Also removes the records that the partition's {@link Original} no longer has. */
@@ -210,7 +218,9 @@ public final class LatestRecordSelector {
             if (unmarked != null && left.isPresent() && BatchHeader.isTransactional(batch, at)) {
                 unmarked.add(BatchHeader.producerId(batch, at));
             }
-            if (left.isEmpty() && keepsHeader(batch, at)) {
+            if (left.isEmpty() && stream.dependsOn(StreamChange.in(batch, at))) {
+                left = Optional.of(PartialBatches.headerOrMarker(batch));
+            } else if (left.isEmpty() && keepsHeader(batch, at)) {
                 left = Optional.of(PartialBatches.header(batch));
             }
         }
@@ -231,6 +241,9 @@ public final class LatestRecordSelector {
     }
 
     private Optional<ByteBuffer> cleanMarker(ByteBuffer marker, int at, boolean keep) throws IOException {
+        if (StreamChange.isFlagged(marker, at)) {
+            return keep || stream.dependsOn(StreamChange.in(marker, at)) ? Optional.of(marker) : Optional.empty();
+        }
         if (unmarked != null && unmarked.remove(BatchHeader.producerId(marker, at))) {
             return Optional.of(marker);
         }

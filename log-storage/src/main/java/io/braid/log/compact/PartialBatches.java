@@ -6,6 +6,7 @@ import io.braid.protocol.records.BatchWriter;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
 import io.braid.protocol.records.RecordStream;
+import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -20,7 +21,7 @@ public final class PartialBatches {
     private PartialBatches() {}
 
     /**
-     * Returns the batch with only some of its records, in the same codec.
+     * Returns the batch with only some of its records, in the same codec. The last of them has the batch's {@link StreamChange}.
      *
      * @param indexes the positions of the records in the batch; at least one
      * @param flags the attributes to add
@@ -39,11 +40,17 @@ public final class PartialBatches {
         int maxBytes = (int)
                 Math.min(EntryBatch.MAX_BATCH_BYTES, Math.max(Decompression.BUDGET_BYTES, 3L * batch.remaining()));
         CompressionType codec = CompressionType.forId(BatchHeader.compression(batch, at));
+        StreamChange orphaned =
+                indexes.length() < BatchHeader.count(batch, at) ? StreamChange.in(batch, at) : StreamChange.NONE;
         try (RecordStream record = RecordStream.ofStored(batch, at, decompression);
                 BatchWriter out =
                         new BatchWriter(batch.slice(at, BatchHeader.SIZE), codec, batch.remaining(), maxBytes)) {
             for (int i = 0; i < indexes.length() && !out.isFull() && record.next(); i++) {
-                if (indexes.get(i)) {
+                if (i == indexes.length() - 1 && !orphaned.isNone()) {
+                    ByteBuffer fields = orphaned.addedTo(record.readBytes(record.remaining()));
+                    out.startRecord(record.timestamp() - baseTimestamp, record.offsetDelta(), fields.remaining());
+                    out.accept(fields);
+                } else if (indexes.get(i)) {
                     out.startRecord(record.timestamp() - baseTimestamp, record.offsetDelta(), record.remaining());
                     record.transfer(record.remaining(), out);
                 }
@@ -58,6 +65,12 @@ public final class PartialBatches {
         } catch (OutOfMemoryError e) { // direct memory is exhausted; the next round repeats the pass
             throw new IOException("not enough memory to compact a batch of " + batch.remaining() + " bytes", e);
         }
+    }
+
+    /** Like {@link #header}, but returns a marker if the batch has a {@link StreamChange}. */
+    public static ByteBuffer headerOrMarker(ByteBuffer batch) {
+        StreamChange change = StreamChange.in(batch, batch.position());
+        return change.isNone() ? header(batch) : change.markerFor(batch, batch.position());
     }
 
     /** Returns the batch without records. */

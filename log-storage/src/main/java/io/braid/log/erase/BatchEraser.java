@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Removes erased records from batches. A batch that loses all records remains as a header, so that offsets stay contiguous
+ * Removes erased records from batches. A batch that loses all records remains as a header or a stream's marker, so that offsets stay contiguous
  * and retries are still recognized. Transaction markers are never changed. Thread-safe.
  */
 public record BatchEraser(ErasedRecords erased) implements BatchFilter {
@@ -81,7 +81,7 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
         }
         return Optional.of(
                 kept.isEmpty()
-                        ? PartialBatches.header(batch)
+                        ? PartialBatches.headerOrMarker(batch)
                         : PartialBatches.retain(
                                 batch,
                                 kept,

@@ -123,6 +123,7 @@ final class CompactionPass implements AutoCloseable {
                 policy.removesAbortMarkers(),
                 decompression);
         latest.keepCommitMarkers(policy.keepsCommitMarkers());
+        latest.keepChangesOf(source.state().stream());
         boolean erases = erasures.jobs().containsKey(source.key());
         if (erases) {
             latest.follow(erasures.survivors(source.key()));

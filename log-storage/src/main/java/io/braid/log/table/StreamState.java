@@ -73,6 +73,14 @@ public record StreamState(
         return Optional.empty();
     }
 
+    /** Returns whether a copy of the partition needs an earlier change to derive this state. */
+    public boolean dependsOn(StreamChange change) {
+        NamedProducer sender = change.producer();
+        return change.has(StreamChange.CLOSES | StreamChange.INITIAL)
+                || (sender != null
+                        && producer(sender.id()).map(sender::equals).orElse(sender.epoch() == forgottenEpoch));
+    }
+
     /** Returns the estimated memory of this object. */
     public int heapBytes() {
         return isNone() ? 0 : 120 + streamSeq.length + 44 * producers.size();

@@ -17,6 +17,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 /**
  * A change of a stream's state. It is the last header of a batch's last record, so it commits with the records and is part of
  * every copy. It applies only if the batch has {@link #BATCH_FLAG}, so an application that forwards the header changes nothing.
+ * Compaction and erasure keep the change when they remove its record; see {@link #addedTo} and {@link #markerFor}.
  *
  * <pre>
  * flags int8, [producer id, epoch and sequence int64], [expiry time int64], [stream sequence], size of the value int16
@@ -56,7 +57,7 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
     private static final ByteBuffer HEADER_NAME = ByteBuffer.wrap(HEADER.getBytes(StandardCharsets.US_ASCII));
 
     /** No cluster allocates this id, so its markers end no transaction. */
-    private static final long MARKER_PRODUCER_ID = Long.MAX_VALUE - 1;
+    public static final long MARKER_PRODUCER_ID = Long.MAX_VALUE - 1;
 
     public static final StreamChange NONE = new StreamChange(0, null, -1, EMPTY);
     public static final StreamChange QUERY = NONE.with(NO_MESSAGES);
@@ -99,18 +100,14 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
 
     /** Returns the stream's final offset if a stored batch closes it, and otherwise -1. */
     public static long closedAt(ByteBuffer buffer, int batch) {
-        return in(buffer, batch).has(CLOSES)
-                ? BatchHeader.lastOffset(buffer, batch) + (BatchHeader.isControl(buffer, batch) ? 0 : 1)
-                : -1;
+        StreamChange change = in(buffer, batch);
+        return change.has(CLOSES) ? BatchHeader.lastOffset(buffer, batch) + (change.has(NO_MESSAGES) ? 0 : 1) : -1;
     }
 
-    /**
-     * Returns a batch's change, or {@link #NONE} if it is absent or malformed. After compaction has removed records, the last header may be
-     * an application's, and is ignored.
-     */
+    /** Returns a batch's change, or {@link #NONE} if it is absent or malformed. */
     public static StreamChange in(ByteBuffer buffer, int batch) {
         if (!isFlagged(buffer, batch)
-                || BatchHeader.count(buffer, batch) != BatchHeader.lastOffsetDelta(buffer, batch) + 1
+                || BatchHeader.count(buffer, batch) <= 0
                 || BatchHeader.compression(buffer, batch) != 0) {
             return NONE;
         }
@@ -177,17 +174,61 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
     }
 
     /**
+     * Returns a record's key, value and headers, with this change as a further header.
+     *
+     * @param fields the encoded record from the length of its key onward
+     */
+    public ByteBuffer addedTo(byte[] fields) {
+        ByteBuffer in = ByteBuffer.wrap(fields);
+        for (int field = 0; field < 2; field++) {
+            int length = Math.max(0, ByteUtils.readVarint(in));
+            in.position(in.position() + length);
+        }
+        byte[] value = encode();
+        ByteBuffer out = ByteBuffer.allocate(fields.length + HEADER.length() + value.length + Long.BYTES)
+                .put(fields, 0, in.position());
+        ByteUtils.writeVarint(ByteUtils.readVarint(in) + 1, out);
+        ByteUtils.writeVarint(HEADER.length(), out.put(in));
+        ByteUtils.writeVarint(value.length, out.put(HEADER_NAME.duplicate()));
+        return out.put(value).flip();
+    }
+
+    /** Returns a {@link #marker} that replaces a batch whose records are all removed. It keeps the batch's offsets. */
+    public ByteBuffer markerFor(ByteBuffer buffer, int batch) {
+        long timestampMs = Math.max(-1, BatchHeader.maxTimestamp(buffer, batch));
+        ByteBuffer marker = recordOfMarker(timestampMs);
+        BatchHeader.write(
+                marker,
+                0,
+                marker.limit(),
+                BatchHeader.baseOffset(buffer, batch),
+                BatchHeader.leaderEpoch(buffer, batch),
+                BatchHeader.lastOffset(buffer, batch),
+                timestampMs,
+                timestampMs,
+                1);
+        return asMarker(marker, timestampMs);
+    }
+
+    /**
      * Returns a commit marker with this change, which every consumer skips. It omits the stream sequence, which a closed stream
      * no longer needs, because a marker's record must be shorter than 64 bytes.
      */
     public ByteBuffer marker(long timestampMs) {
+        return asMarker(with(NO_MESSAGES).recordOfMarker(timestampMs), timestampMs);
+    }
+
+    private ByteBuffer recordOfMarker(long timestampMs) {
         byte[] commitKey = {0, 0, 0, 1};
         byte[] versionAndCoordinatorEpoch = new byte[Short.BYTES + Integer.BYTES];
-        ByteBuffer batch = new StreamChange(flags, producer, expiresAtMs, EMPTY)
+        return new StreamChange(flags, producer, expiresAtMs, EMPTY)
                 .batch(
                         MARKER_PRODUCER_ID,
                         (short) 0,
                         List.of(new SimpleRecord(timestampMs, commitKey, versionAndCoordinatorEpoch)));
+    }
+
+    private static ByteBuffer asMarker(ByteBuffer batch, long timestampMs) {
         BatchHeader.set(
                 batch,
                 0,

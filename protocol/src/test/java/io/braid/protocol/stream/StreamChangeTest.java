@@ -44,6 +44,20 @@ class StreamChangeTest {
     }
 
     @Test
+    void markerForARemovedBatchKeepsItsOffsets() {
+        ByteBuffer batch = CLOSE.batch(5, (short) 0, RECORDS);
+        BatchHeader.setBaseOffset(batch, 0, 9);
+
+        ByteBuffer marker = CLOSE.markerFor(batch, 0);
+
+        MemoryRecords.readableRecords(marker).firstBatch().ensureValid();
+        assertThat(EndOfTransaction.isMarker(marker, 0)).isTrue();
+        assertThat(BatchHeader.baseOffset(marker, 0)).isEqualTo(9);
+        assertThat(StreamChange.closedAt(marker, 0)).isEqualTo(11);
+        assertThat(StreamChange.in(marker, 0).producer()).isEqualTo(CLOSE.producer());
+    }
+
+    @Test
     void forwardedHeaderChangesNothing() {
         List<SimpleRecord> forwarded = new ArrayList<>();
         MemoryRecords.readableRecords(CLOSE.batch(5, (short) 0, RECORDS))

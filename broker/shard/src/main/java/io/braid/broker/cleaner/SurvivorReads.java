@@ -91,7 +91,8 @@ public final class SurvivorReads implements Component {
         try (BufferSupplier buffers = BufferSupplier.create()) {
             for (int at = 0; at < batches.limit() && end < limit; at += BatchHeader.sizeInBytes(batches, at)) {
                 try (RecordStream record = RecordStream.ofStored(batches, at, buffers)) {
-                    while (record.next()) {
+                    // A marker can stand in the place of a removed record.
+                    while (!BatchHeader.isControl(batches, at) && record.next()) {
                         if (record.offset() >= fromOffset && record.offset() < limit) {
                             present.set((int) (record.offset() - fromOffset));
                         }

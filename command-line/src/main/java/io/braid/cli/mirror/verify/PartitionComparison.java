@@ -4,6 +4,7 @@ import io.braid.cli.mirror.verify.Difference.Kind;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Bounds;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
+import io.braid.protocol.stream.StreamChange;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -181,22 +183,29 @@ final class PartitionComparison {
         RecordBatch copied = here.wholeBatch();
         return original != null
                 && copied != null
-                && !original.isControlBatch()
                 && original.baseOffset() == copied.baseOffset()
                 && original.lastOffset() == copied.lastOffset()
-                && original.producerId() == copied.producerId()
-                && original.baseSequence() == copied.baseSequence()
-                && Math.min(original.countOrNull(), copied.countOrNull())
+                && mayShareProducer(original, copied)
+                && Math.min(RecordCursor.count(original), RecordCursor.count(copied))
                         <= original.lastOffset() - original.baseOffset()
                 && !source.isCompacted()
                 && !copy.isCompacted();
     }
 
+    private static boolean mayShareProducer(RecordBatch original, RecordBatch copied) {
+        if (original.isControlBatch() != copied.isControlBatch()) {
+            return RecordCursor.isStreamMarker(original) || RecordCursor.isStreamMarker(copied);
+        }
+        return !original.isControlBatch()
+                && original.producerId() == copied.producerId()
+                && original.baseSequence() == copied.baseSequence();
+    }
+
     /** Consumes one batch of each side, and requires an erasure for each record that only one has. */
     private Optional<Difference> mergeErased(
             RecordCursor there, RecordCursor here, UnmatchedKeys keys, Totals counted) {
-        int originals = there.wholeBatch().countOrNull();
-        int copies = here.wholeBatch().countOrNull();
+        int originals = RecordCursor.count(there.wholeBatch());
+        int copies = RecordCursor.count(here.wholeBatch());
         if (originals == 0) {
             there.skipBatch();
         }
@@ -263,7 +272,7 @@ final class PartitionComparison {
         if (!Objects.equals(original.value(), copied.value())) {
             return Optional.of("values");
         }
-        if (!Arrays.equals(original.headers(), copied.headers())) {
+        if (!headers(original).equals(headers(copied))) {
             return Optional.of("headers");
         }
         if (original.timestamp() != copied.timestamp()) {
@@ -276,6 +285,13 @@ final class PartitionComparison {
             return Optional.of("producers");
         }
         return outcomesDiffer(there.batch(), here.batch()) ? Optional.of("transaction outcomes") : Optional.empty();
+    }
+
+    /** Omits the stream header, which moves to an earlier record when its own record is removed. */
+    private static List<Header> headers(Record record) {
+        return Arrays.stream(record.headers())
+                .filter(header -> !header.key().equals(StreamChange.HEADER))
+                .toList();
     }
 
     private Optional<Difference> onUnmatched(RecordCursor side, boolean atSource, UnmatchedKeys keys, Totals counted) {

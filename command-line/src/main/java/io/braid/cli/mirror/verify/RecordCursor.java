@@ -2,6 +2,7 @@ package io.braid.cli.mirror.verify;
 
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
+import io.braid.protocol.stream.StreamChange;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.apache.kafka.common.record.internal.Record;
@@ -51,6 +52,15 @@ final class RecordCursor implements AutoCloseable {
         return whole ? batch.content() : null;
     }
 
+    /** Such a marker counts as an empty batch, because compaction and erasure create it from a batch with records. */
+    static boolean isStreamMarker(RecordBatch batch) {
+        return batch.isControlBatch() && batch.producerId() == StreamChange.MARKER_PRODUCER_ID;
+    }
+
+    static int count(RecordBatch batch) {
+        return isStreamMarker(batch) ? 0 : batch.countOrNull();
+    }
+
     void skipBatch() {
         close();
         position = Math.max(position, fetched.remove().content().nextOffset());
@@ -62,7 +72,7 @@ final class RecordCursor implements AutoCloseable {
             if (records == null) {
                 records = batch().content().streamingIterator(buffers);
             }
-            if (!records.hasNext()) {
+            if (!records.hasNext() || isStreamMarker(batch().content())) {
                 skipBatch();
                 continue;
             }

@@ -7,6 +7,9 @@ import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Outcome;
 import io.braid.image.Erasure;
 import io.braid.image.TopicScope;
+import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.NamedProducer;
+import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -192,6 +195,29 @@ class PartitionComparisonTest {
 
         assertThat(erasures.explain("letters", letter.records().iterator().next()))
                 .isEqualTo(explained);
+    }
+
+    @Test
+    void erasureExplainsAMovedStreamHeaderAndAMarker() {
+        StreamChange change = StreamChange.of(NamedProducer.of("p", 0, 0), null, false);
+        SimpleRecord record = new SimpleRecord(5, bytes("a"), bytes("1"));
+        ByteBuffer full = change.batch(7, (short) 0, List.of(record, record));
+        ByteBuffer partial = change.batch(7, (short) 0, List.of(record));
+        BatchHeader.write(partial, 0, partial.limit(), 0, 0, 1, 5, 5, 1);
+        BatchHeader.setProducer(partial, 0, 7, (short) 0, 0);
+        assertThat(compare(logOf(full), logOf(change.markerFor(full, 0)))).isEqualTo("MISSING 0");
+
+        erase(PARTITION.topic(), 1);
+        for (ByteBuffer erased : List.of(partial, change.markerFor(full, 0))) {
+            assertThat(compare(logOf(full), logOf(erased))).isEqualTo("equal");
+            assertThat(compare(logOf(erased), logOf(full))).isEqualTo("equal");
+        }
+    }
+
+    private static Log logOf(ByteBuffer batch) {
+        Log log = new Log("", 2, false);
+        log.batches.add(new Batch(MemoryRecords.readableRecords(batch).firstBatch(), Outcome.COMMITTED));
+        return log;
     }
 
     private void erase(String topic, int keys) {

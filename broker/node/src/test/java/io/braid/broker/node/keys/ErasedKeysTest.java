@@ -185,6 +185,39 @@ class ErasedKeysTest {
         assertThat(consume("letters", "read_committed")).containsExactly("1:1", "2:2");
     }
 
+    @Test
+    void retryOfANamedProducerRevivesNothingAfterAMove() throws Exception {
+        create("named", Map.of("key.index", "true"));
+        String ann = "{\"key\":\"ann\",\"value\":\"NAMED-SECRET\"}";
+        String bob = "{\"key\":\"bob\",\"value\":\"1\"}";
+        List<String> batches = List.of(bob + "," + ann, ann + "," + bob, ann, ann + "," + ann);
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
+        Runnable sendAll = () -> batches.forEach(batch -> Waits.await("the batch is accepted")
+                .until(
+                        () -> http.post(
+                                        "/v1/topics/named/records",
+                                        "{\"records\":[" + batch + "]}",
+                                        "Producer-Id",
+                                        "p" + batches.indexOf(batch),
+                                        "Producer-Epoch",
+                                        "0",
+                                        "Producer-Seq",
+                                        "0")
+                                .status(),
+                        status -> status == 200));
+        sendAll.run();
+
+        erase("named", "ann", ErasureTarget.Kind.KEYS, "named", NOW);
+        awaitAbsent("NAMED-SECRET");
+        metadata.move("named", 0);
+        sendAll.run();
+
+        assertThat(consume("named", "read_committed")).containsExactly("0:1", "3:1");
+        assertThat(TieredTopics.offset(admin, "named", OffsetSpec.latest())).isEqualTo(7);
+        assertThat(history("named", "ann")).isEmpty();
+        assertThat(history("named", "bob")).containsExactly(0L, 3L);
+    }
+
     private static void create(String topic, Map<String, String> configs) throws Exception {
         admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(configs)))
                 .all()
