@@ -6,10 +6,9 @@ import io.braid.image.Erasure;
 import io.braid.image.ErasureStep;
 import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
-import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
@@ -24,28 +23,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 
 /** Erases keys, topics and prefixes, and searches all files and objects as soon as a receipt reports completion. */
 public final class ErasureWorkload implements Workload {
-    public static final List<Bug> BUGS = List.of(
-            new Bug(
-                    "receipt-ignores-brokers",
-                    "an erasure completes before the brokers have rewritten their segments",
-                    "erasure",
-                    cluster -> Probes.skip("io.braid.broker.archive.erasure.ReceiptRules.obstacle", "")),
-            new Bug(
-                    "erasure-matches-all-keys",
-                    "an erasure also removes the records of other keys",
-                    "erasure",
-                    cluster -> Probes.skip("io.braid.image.ErasedKeys.hash", Uuid.ONE_UUID)));
 
     private static final long POLL_MS = 50;
+    private static final long MAX_OFFLINE_MS = 20_000;
+
+    /** Enough for the checks that would complete a receipt. */
+    private static final long RECEIPT_MS = 3_000;
 
     private final Cluster cluster;
     private final World world;
     private final Customers customers;
     private final Optional<Standby> standby;
+    private final Optional<RejectingWorker> worker;
     private final Requests requests = new Requests();
     private final List<Long> unchecked = new ArrayList<>();
     private final Set<String> erasedValues = new TreeSet<>();
@@ -58,6 +50,9 @@ public final class ErasureWorkload implements Workload {
         SeededRandom random = world.random("erasure");
         // The probes of mirroring would also affect this link.
         standby = random.oneIn(3) && !world.has("mirroring") ? Optional.of(new Standby(cluster)) : Optional.empty();
+        worker = world.random("rejections").oneIn(2)
+                ? Optional.of(new RejectingWorker(cluster, customers))
+                : Optional.empty();
         if (world.features().size() == 1 && random.oneIn(2)) {
             // Only erasures then seal segments and remove deleted topics.
             cluster.set("log.roll.ms=3600000 log.rewrite.max.dead.age.ms=3600000 log.rewrite.sort.after.ms=3600000");
@@ -67,6 +62,9 @@ public final class ErasureWorkload implements Workload {
     @Override
     public void start() throws Exception {
         customers.start();
+        if (worker.isPresent()) {
+            worker.get().start();
+        }
         if (standby.isPresent()) {
             standby.get().start();
         }
@@ -83,14 +81,36 @@ public final class ErasureWorkload implements Workload {
                     machine.kill();
                     Thread.sleep(random.between(0, 12_000));
                     return machine::start;
-                })));
+                }),
+                new Outages(cluster).overlapping("erase while a replica is offline", 10, this::eraseWithout)));
+        worker.ifPresent(one -> actions.add(new Action("erase during a dead letter's write", 20, random -> {
+            Optional<MarkedRecord> copied = one.delayLetter();
+            if (copied.isPresent()) {
+                erase(TopicScope.topic(copied.get().topic), List.of(copied.get().key), random);
+            }
+        })));
         standby.ifPresent(one -> actions.addAll(one.actions()));
         return actions;
     }
 
-    private void eraseKeys(SeededRandom random) throws Exception {
+    /** Keeps a machine down until it is the only broker that the receipt waits for. */
+    private SimProcess.Task eraseWithout(Machine machine, SeededRandom random) throws Exception {
+        long id = eraseKeys(random);
+        machine.kill();
+        for (long endMs = world.nowMs() + MAX_OFFLINE_MS; world.nowMs() < endMs; Thread.sleep(POLL_MS)) {
+            if (cluster.machines.stream()
+                    .allMatch(other -> other == machine || receipt(id).hasEnded("broker " + other.id))) {
+                world.tally.count("erasures that waited for an offline broker");
+                Thread.sleep(RECEIPT_MS);
+                break;
+            }
+        }
+        return machine::start;
+    }
+
+    private long eraseKeys(SeededRandom random) throws Exception {
         String topic = random.oneIn(3) ? Customers.PROFILES : Customers.ORDERS;
-        erase(
+        return erase(
                 TopicScope.topic(topic),
                 Stream.generate(() -> customers.keyIn(topic, customers.leave(random)))
                         .limit(random.between(1, 3))
@@ -106,8 +126,8 @@ public final class ErasureWorkload implements Workload {
                 random);
     }
 
-    /** Starts an erasure. A record that is in flight during the request may be erased or survive. */
-    private void erase(TopicScope scope, List<String> keys, SeededRandom random) throws Exception {
+    /** Starts an erasure, and returns its id. A record that is in flight during the request may be erased or survive. */
+    private long erase(TopicScope scope, List<String> keys, SeededRandom random) throws Exception {
         Predicate<MarkedRecord> covered =
                 record -> scope.contains(record.topic) && (keys.isEmpty() || keys.contains(record.key));
         List<MarkedRecord> earlier = customers.records.stream()
@@ -134,6 +154,7 @@ public final class ErasureWorkload implements Workload {
         requesting--;
         unchecked.add(request.id());
         SimProcess.current().start("receipt", () -> followReceipt(request.id(), earlier));
+        return request.id();
     }
 
     /** Proves that the search can find the records, unless a concurrent request may have erased them. */
@@ -202,6 +223,9 @@ public final class ErasureWorkload implements Workload {
                                 .toList())
                 .toList());
         customers.verify(cluster);
+        if (worker.isPresent()) {
+            worker.get().verify();
+        }
         if (standby.isPresent()) {
             customers.verify(standby.get().cluster);
         }

@@ -3,7 +3,7 @@ package io.braid.simulation.run;
 import io.braid.simulation.archive.ArchiveBugs;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.coordinators.TransactionBugs;
-import io.braid.simulation.erasure.ErasureWorkload;
+import io.braid.simulation.erasure.ErasureBugs;
 import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.live.LiveWorkload;
 import io.braid.simulation.mirror.MirrorBugs;
@@ -34,7 +34,7 @@ public final class Bugs {
         all.addAll(KeyWorkload.BUGS);
         all.addAll(SchemaWorkload.BUGS);
         all.addAll(LiveWorkload.BUGS);
-        all.addAll(ErasureWorkload.BUGS);
+        all.addAll(ErasureBugs.ALL);
         return all;
     }
 
