@@ -50,6 +50,7 @@ const keysOf = (rows, column, width, advice) =>
     check(!row.slice(width).some(Boolean), `Row ${at + 1} has too many columns. ${advice}.`);
     check(!/^\d(?:[.,]\d+)?e\+\d+$/i.test(key), `Row ${at + 1} has a number that a spreadsheet has rounded. Export the column as text, ${EXACT}.`);
     check(!/^['"‘“„]|[\r\n]/.test(key), `Row ${at + 1} has a quotation mark that may not belong to the key. Remove it, ${EXACT}.`);
+    check(key === key.normalize(), `Row ${at + 1} has a decomposed character, which would not match its usual form. Convert the file to Unicode NFC, ${EXACT}.`);
     return key ? [key] : [];
   });
 
