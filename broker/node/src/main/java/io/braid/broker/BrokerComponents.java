@@ -286,11 +286,7 @@ record BrokerComponents(
             BrokerContext node, ArchiveRole archive, LocalErasures local, Mirroring mirroring, Lifecycle list) {
         ErasureService service = list.add(new ErasureService(
                 new ErasureNode(
-                        node.config(),
-                        node.metadata(),
-                        archive.fenced().map(store -> store),
-                        mirroring::ranges,
-                        () -> node.schemas().catchUp()),
+                        node.config(), node.metadata(), archive.fenced().map(store -> store), mirroring::ranges),
                 local,
                 node.peers(),
                 node.authorizer(),

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
@@ -25,14 +24,12 @@ import org.apache.kafka.common.errors.UnknownServerException;
  * The parts of a broker that erasures use.
  *
  * @param ranges queries the leaders of partitions; blocks
- * @param latest completes once this broker has applied all committed metadata
  */
 public record ErasureNode(
         NodeConfig config,
         MetadataSource metadata,
         Optional<ObjectStore> store,
-        Function<List<Partition>, List<Range>> ranges,
-        Supplier<CompletableFuture<?>> latest) {
+        Function<List<Partition>, List<Range>> ranges) {
     private static final int REPORTS_PER_COMMAND = 200;
 
     int id() {
@@ -45,7 +42,7 @@ public record ErasureNode(
 
     /** Call this before reading end offsets, because a replaced leader lacks acknowledged records. Blocks. */
     void catchUp() {
-        if (await(latest.get().handle((done, failure) -> failure != null))) {
+        if (!await(metadata.catchUp())) {
             throw new BrokerNotAvailableException(
                     "no controller has confirmed the partitions' leaders; check braid health");
         }

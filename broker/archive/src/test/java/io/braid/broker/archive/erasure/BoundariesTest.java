@@ -44,7 +44,7 @@ class BoundariesTest implements MetadataSource {
                         List.of(range(0, 2), range(3, 5)), List.of(range(1, 4), range(3, 3)), List.of(range(2, 9)))
                 .iterator();
         Boundaries boundaries =
-                new Boundaries(new ErasureNode(null, this, Optional.empty(), partitions -> responses.next(), null));
+                new Boundaries(new ErasureNode(null, this, Optional.empty(), partitions -> responses.next()));
 
         assertThat(boundaries.readCommitted(List.of(busy, truncated)))
                 .isEqualTo(Map.of(busy, range(2, 9), truncated, range(3, 3)));
@@ -56,7 +56,7 @@ class BoundariesTest implements MetadataSource {
 
     @Test
     void isolatedBrokerDoesNotTrustItsLeaders() {
-        Boundaries boundaries = new Boundaries(new ErasureNode(null, this, Optional.empty(), null, () -> submit(null)));
+        Boundaries boundaries = new Boundaries(new ErasureNode(null, this, Optional.empty(), null));
 
         assertThatThrownBy(boundaries::deadLetters).isInstanceOf(BrokerNotAvailableException.class);
         assertThatThrownBy(() -> boundaries.clamp(null)).hasMessageContaining("no controller has confirmed");
