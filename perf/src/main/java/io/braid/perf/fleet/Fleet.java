@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -74,7 +73,7 @@ public final class Fleet implements AutoCloseable {
     /** Writes the caller's single-record batches to consecutive partitions, which can then no longer be verified. */
     public void write(int first, List<MemoryRecords> batches) throws InterruptedException {
         writer.write(
-                IntStream.range(first, first + batches.size()).toArray(),
+                topics.range(first, batches.size()),
                 System.currentTimeMillis(),
                 partition -> batches.get(partition - first));
     }

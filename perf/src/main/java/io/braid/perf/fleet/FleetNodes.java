@@ -8,6 +8,7 @@ import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.time.Duration;
@@ -103,14 +104,12 @@ final class FleetNodes {
                         Math.max(0, topics.partitions() - SAMPLED_PARTITIONS) / topics.perTopic(), topics.topics())
                 .mapToObj(number -> new DescribeTopicPartitionsRequestData.TopicRequest().setName(topics.topic(number)))
                 .toList());
+        var api = Api.of(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, DescribeTopicPartitionsResponseData::new);
         try (Connection connection = new Connection(cluster.address(node))) {
-            await("node " + node + " was still out of sync", () -> new DescribeTopicPartitionsResponseData(
-                            connection.call(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, (short) 0, request), (short) 0)
-                    .topics().stream()
-                            .allMatch(topic -> topic.errorCode() == 0
-                                    && topic.partitions().stream()
-                                            .allMatch(partition ->
-                                                    partition.isrNodes().size() == topics.replicas())));
+            await("node " + node + " was still out of sync", () -> connection.call(api, request).topics().stream()
+                    .allMatch(topic -> topic.errorCode() == 0
+                            && topic.partitions().stream()
+                                    .allMatch(partition -> partition.isrNodes().size() == topics.replicas())));
         }
     }
 

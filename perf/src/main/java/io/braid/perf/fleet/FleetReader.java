@@ -1,21 +1,16 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.RecordPattern;
+import io.braid.perf.wire.Requests;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -27,18 +22,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * difference. Owned by one thread; blocks.
  */
 final class FleetReader {
-    /** The last Fetch version that uses topic names. */
-    private static final short FETCH_VERSION = 12;
-
-    private static final short LIST_VERSION = 6;
     private static final int PARTITIONS_PER_REQUEST = 2_000;
     private static final int SAMPLED_PARTITIONS = 10_000;
     private static final int MAX_BYTES = 16 << 20;
-    private static final int NO_SESSION_EPOCH = -1;
-
-    // The defaults of Kafka's consumer.
-    private static final int PARTITION_MAX_BYTES = 1 << 20;
-    private static final int MAX_WAIT_MS = 500;
 
     private final Router router;
     private final LoadTopics topics;
@@ -58,9 +44,7 @@ final class FleetReader {
 
     /** Estimates the number of records after the log start offsets, from evenly spaced partitions. */
     long retainedRecords() throws InterruptedException {
-        int step = Math.max(1, topics.partitions() / SAMPLED_PARTITIONS);
-        int[] sample = IntStream.iterate(0, partition -> partition < topics.partitions(), partition -> partition + step)
-                .toArray();
+        int[] sample = topics.sample(SAMPLED_PARTITIONS, 0);
         long records = Arrays.stream(sample).mapToLong(ledger::endOffset).sum()
                 - Arrays.stream(listOffsets(sample, ListOffsetsRequest.EARLIEST_TIMESTAMP))
                         .sum();
@@ -78,8 +62,7 @@ final class FleetReader {
         fromSecond = second;
         counted = 0;
         for (int from = 0; from < topics.partitions(); from += PARTITIONS_PER_REQUEST) {
-            int[] partitions = IntStream.range(from, Math.min(topics.partitions(), from + PARTITIONS_PER_REQUEST))
-                    .toArray();
+            int[] partitions = topics.range(from, PARTITIONS_PER_REQUEST);
             long[] ends = listOffsets(partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
             for (int i = 0; i < partitions.length; i++) {
                 if (ends[i] != ledger.endOffset(partitions[i])) {
@@ -92,11 +75,21 @@ final class FleetReader {
         return counted;
     }
 
+    /** Reads and checks consecutive partitions from offset 0, without requesting their offsets. */
+    void verifyFromZero(int[] partitions) throws InterruptedException {
+        Chunk chunk = new Chunk(partitions[0], new long[partitions.length]);
+        router.exchange(Api.FETCH, partitions, chunk::request, chunk::onResponse);
+    }
+    /** Returns the number of correct records so far. */
+    long counted() {
+        return counted;
+    }
+
     /** Fetches a partition from offset 0 until a response has records, and checks them. */
     void verifyFirst(int partition) throws InterruptedException {
         Chunk chunk = new Chunk(partition, new long[1]);
-        router.exchange(ApiKeys.FETCH, FETCH_VERSION, new int[] {partition}, chunk::request, body -> {
-            chunk.onResponse(body);
+        router.exchange(Api.FETCH, new int[] {partition}, chunk::request, response -> {
+            chunk.onResponse(response);
             if (chunk.next[0] > 0) {
                 router.complete(partition);
             }
@@ -105,31 +98,18 @@ final class FleetReader {
 
     private long[] listOffsets(int[] partitions, long timestamp) throws InterruptedException {
         long[] offsets = new long[partitions.length];
-        router.exchange(
-                ApiKeys.LIST_OFFSETS,
-                LIST_VERSION,
-                partitions,
-                led -> new ListOffsetsRequestData()
-                        .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                        .setTopics(ByTopic.group(
-                                topics,
-                                led,
-                                partition -> new ListOffsetsPartition()
-                                        .setPartitionIndex(topics.partitionOf(partition))
-                                        .setTimestamp(timestamp),
-                                (name, entries) ->
-                                        new ListOffsetsTopic().setName(name).setPartitions(entries))),
-                body -> {
-                    for (var topic : new ListOffsetsResponseData(body, LIST_VERSION).topics()) {
-                        for (var result : topic.partitions()) {
-                            int partition = topics.indexOf(topic.name(), result.partitionIndex());
-                            if (router.succeeded(result.errorCode(), null)) {
-                                offsets[Arrays.binarySearch(partitions, partition)] = result.offset();
-                                router.complete(partition);
-                            }
-                        }
+        Function<int[], ApiMessage> request = led -> Requests.listOffsets(topics.at(led), timestamp);
+        router.exchange(Api.LIST_OFFSETS, partitions, request, response -> {
+            for (var topic : response.topics()) {
+                for (var result : topic.partitions()) {
+                    int partition = topics.indexOf(topic.name(), result.partitionIndex());
+                    if (router.succeeded(result.errorCode(), null)) {
+                        offsets[Arrays.binarySearch(partitions, partition)] = result.offset();
+                        router.complete(partition);
                     }
-                });
+                }
+            }
+        });
         return offsets;
     }
 
@@ -141,7 +121,7 @@ final class FleetReader {
             counted = countedBefore;
             chunk = new Chunk(partitions[0], listOffsets(partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP));
             int[] unread = Arrays.stream(partitions).filter(chunk::hasMore).toArray();
-            router.exchange(ApiKeys.FETCH, FETCH_VERSION, unread, chunk::request, chunk::onResponse);
+            router.exchange(Api.FETCH, unread, chunk::request, chunk::onResponse);
         } while (chunk.overtaken);
     }
 
@@ -166,23 +146,10 @@ final class FleetReader {
         }
 
         FetchRequestData request(int[] partitions) {
-            return new FetchRequestData()
-                    .setMinBytes(1)
-                    .setMaxWaitMs(MAX_WAIT_MS)
-                    .setMaxBytes(MAX_BYTES)
-                    .setSessionEpoch(NO_SESSION_EPOCH)
-                    .setTopics(ByTopic.group(
-                            topics,
-                            partitions,
-                            partition -> new FetchPartition()
-                                    .setPartition(topics.partitionOf(partition))
-                                    .setFetchOffset(next[partition - first])
-                                    .setPartitionMaxBytes(PARTITION_MAX_BYTES),
-                            (name, entries) -> new FetchTopic().setTopic(name).setPartitions(entries)));
+            return Requests.fetch(topics.at(partitions), MAX_BYTES, i -> next[partitions[i] - first]);
         }
 
-        void onResponse(ByteBufferAccessor body) {
-            FetchResponseData response = new FetchResponseData(body, FETCH_VERSION);
+        void onResponse(FetchResponseData response) {
             router.succeeded(response.errorCode(), null);
             boolean advanced = false;
             for (var topic : response.responses()) {

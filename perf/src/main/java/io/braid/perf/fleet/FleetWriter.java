@@ -1,23 +1,19 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.RecordPattern;
+import io.braid.perf.wire.Requests;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -27,10 +23,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * and the sequence number, and memory does not grow with their number. Owned by one thread; blocks.
  */
 final class FleetWriter {
-    /** The last Produce version that uses topic names. */
-    private static final short VERSION = 12;
-
-    private static final short INIT_VERSION = 4;
     private static final int TIMEOUT_MS = 60_000;
     private static final int MAX_BATCHES = 2_000;
     private static final int MAX_REQUEST_BYTES = 2 << 20;
@@ -59,16 +51,11 @@ final class FleetWriter {
     void initProducers(int producers, Retries retries) throws InterruptedException {
         producerIds = new long[producers];
         var request = new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(TIMEOUT_MS);
-        retries.start();
-        int next = 0;
-        while (next < producers) {
-            ByteBufferAccessor body = router.call(null, ApiKeys.INIT_PRODUCER_ID, INIT_VERSION, request);
-            var response = body == null ? null : new InitProducerIdResponseData(body, INIT_VERSION);
-            if (response != null && retries.succeeded(response.errorCode(), null)) {
-                producerIds[next++] = response.producerId();
-            } else {
-                retries.backOff();
-            }
+        for (int i = 0; i < producers; i++) {
+            var response = retries.until(
+                    () -> router.call(null, Api.INIT_PRODUCER_ID, request),
+                    result -> retries.succeeded(result.errorCode(), null));
+            producerIds[i] = response.producerId();
         }
     }
 
@@ -84,8 +71,7 @@ final class FleetWriter {
      */
     void writeInOrder(int count, boolean create) throws InterruptedException {
         for (int from = 0; from < count; from += maxRecords()) {
-            int[] partitions =
-                    IntStream.range(from, Math.min(count, from + maxRecords())).toArray();
+            int[] partitions = topics.range(from, Math.min(count - from, maxRecords()));
             if (create) {
                 router.createOnFirstWrite(partitions);
             }
@@ -120,33 +106,24 @@ final class FleetWriter {
 
     /** Writes one single-record batch to each partition. A retry calls {@code batch} again. */
     void write(int[] partitions, long timestampMs, IntFunction<MemoryRecords> batch) throws InterruptedException {
-        router.exchange(ApiKeys.PRODUCE, VERSION, partitions, led -> request(led, batch), this::onResponse);
+        router.exchange(Api.PRODUCE, partitions, led -> request(led, batch), this::onResponse);
         ledger.add(partitions, timestampMs);
         progress.addAndGet(partitions.length);
     }
 
     private ProduceRequestData request(int[] partitions, IntFunction<MemoryRecords> batch) {
-        IntFunction<PartitionProduceData> entry = partition -> new PartitionProduceData()
-                .setIndex(topics.partitionOf(partition))
-                .setRecords(batch.apply(partition));
         batches.clear();
-        ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        request.topicData().addAll(ByTopic.group(topics, partitions, entry, (name, entries) -> new TopicProduceData()
-                .setName(name)
-                .setPartitionData(entries)));
-        return request;
+        return Requests.produce(topics.at(partitions), i -> batch.apply(partitions[i]));
     }
 
     private MemoryRecords batch(int partition) {
-        int start = batches.position();
         int offset = ledger.endOffset(partition);
-        pattern.put(batches, partition, offset, producerIds[offset % producerIds.length], offset / producerIds.length);
-        return MemoryRecords.readableRecords(batches.slice(start, pattern.batchBytes()));
+        long producerId = producerIds[offset % producerIds.length];
+        return pattern.put(batches, partition, offset, producerId, offset / producerIds.length);
     }
 
-    private void onResponse(ByteBufferAccessor body) {
-        for (var topic : new ProduceResponseData(body, VERSION).responses()) {
+    private void onResponse(ProduceResponseData response) {
+        for (var topic : response.responses()) {
             int first = topics.indexOf(topic.name(), 0);
             for (var result : topic.partitionResponses()) {
                 int partition = first + result.index();

@@ -2,13 +2,15 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.wire.Api;
+import io.braid.perf.wire.Requests;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -18,14 +20,14 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.utils.Utils;
 
 /** Commits an offset for every partition on behalf of groups without members. Owned by one thread; blocks. */
 final class GroupOffsets {
-    private static final short FIND_VERSION = 3;
-    private static final short COMMIT_VERSION = 8;
-    private static final short FETCH_VERSION = 7;
+    private static final Api<OffsetCommitResponseData> COMMIT =
+            Api.of(ApiKeys.OFFSET_COMMIT, 8, OffsetCommitResponseData::new);
+    private static final Api<OffsetFetchResponseData> FETCH =
+            Api.of(ApiKeys.OFFSET_FETCH, 7, OffsetFetchResponseData::new);
     private static final int PARTITIONS_PER_COMMIT = 5_000;
     private static final int SAMPLED_PARTITIONS = 1_000;
 
@@ -56,24 +58,18 @@ final class GroupOffsets {
     /** @param progress is increased by each committed offset */
     void commitAll(LatencyRecorder latencies, AtomicLong progress) throws InterruptedException {
         for (int from = 0; from < topics.partitions(); from += PARTITIONS_PER_COMMIT) {
-            int[] partitions = IntStream.range(from, Math.min(topics.partitions(), from + PARTITIONS_PER_COMMIT))
-                    .toArray();
-            var request = new OffsetCommitRequestData()
-                    .setGroupId(groupId)
-                    .setTopics(ByTopic.group(
-                            topics,
-                            partitions,
-                            partition -> new OffsetCommitRequestPartition()
-                                    .setPartitionIndex(topics.partitionOf(partition))
-                                    .setCommittedOffset(offsets.applyAsLong(partition)),
-                            (name, entries) ->
-                                    new OffsetCommitRequestTopic().setName(name).setPartitions(entries)));
-            long tookNs = call(ApiKeys.OFFSET_COMMIT, COMMIT_VERSION, request, body -> new OffsetCommitResponseData(
-                            body, COMMIT_VERSION)
-                    .topics().stream()
-                            .flatMap(topic -> topic.partitions().stream())
-                            .allMatch(result -> retries.succeeded(result.errorCode(), null)));
-            latencies.record(tookNs);
+            int[] partitions = topics.range(from, PARTITIONS_PER_COMMIT);
+            var committed = Requests.byTopic(
+                    topics.at(partitions),
+                    i -> new OffsetCommitRequestPartition()
+                            .setPartitionIndex(topics.partitionOf(partitions[i]))
+                            .setCommittedOffset(offsets.applyAsLong(partitions[i])),
+                    (name, entries) ->
+                            new OffsetCommitRequestTopic().setName(name).setPartitions(entries));
+            var request = new OffsetCommitRequestData().setGroupId(groupId).setTopics(committed);
+            latencies.record(call(COMMIT, request, response -> response.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .allMatch(result -> retries.succeeded(result.errorCode(), null))));
             progress.addAndGet(partitions.length);
         }
     }
@@ -84,23 +80,12 @@ final class GroupOffsets {
      * @throws KafkaException if an offset differs from the committed one
      */
     void verifySample() throws InterruptedException {
-        int step = Math.max(1, topics.partitions() / SAMPLED_PARTITIONS);
-        int[] sample = IntStream.iterate(
-                        Math.floorMod(groupId.hashCode(), step),
-                        partition -> partition < topics.partitions(),
-                        partition -> partition + step)
-                .toArray();
-        var request = new OffsetFetchRequestData()
-                .setGroupId(groupId)
-                .setTopics(ByTopic.group(
-                        topics, sample, topics::partitionOf, (name, entries) -> new OffsetFetchRequestTopic()
-                                .setName(name)
-                                .setPartitionIndexes(entries)));
-        call(
-                ApiKeys.OFFSET_FETCH,
-                FETCH_VERSION,
-                request,
-                body -> check(new OffsetFetchResponseData(body, FETCH_VERSION)));
+        int[] sample = topics.sample(SAMPLED_PARTITIONS, groupId.hashCode());
+        var wanted = Requests.byTopic(
+                topics.at(sample),
+                i -> topics.partitionOf(sample[i]),
+                (name, entries) -> new OffsetFetchRequestTopic().setName(name).setPartitionIndexes(entries));
+        call(FETCH, new OffsetFetchRequestData().setGroupId(groupId).setTopics(wanted), this::check);
     }
 
     private boolean check(OffsetFetchResponseData response) {
@@ -123,15 +108,15 @@ final class GroupOffsets {
     }
 
     /** Retries a request to the coordinator until it succeeds, and returns the duration of the last attempt in ns. */
-    private long call(ApiKeys api, short version, ApiMessage request, Predicate<ByteBufferAccessor> succeeded)
-            throws InterruptedException {
+    private <R> long call(Api<R> api, ApiMessage request, Predicate<R> succeeded) throws InterruptedException {
+        Api<ByteBuffer> unparsed = Api.unparsed(api.key(), api.version()); // Parsing is not timed.
         retries.start();
         while (true) {
             coordinator = coordinator == null ? findCoordinator() : coordinator;
             long startedNs = System.nanoTime();
-            ByteBufferAccessor body = coordinator == null ? null : router.call(coordinator, api, version, request);
+            ByteBuffer body = coordinator == null ? null : router.call(coordinator, unparsed, request);
             long tookNs = System.nanoTime() - startedNs;
-            if (body != null && succeeded.test(body)) {
+            if (body != null && succeeded.test(api.parse(body))) {
                 return tookNs;
             }
             coordinator = null;
@@ -141,19 +126,14 @@ final class GroupOffsets {
 
     /** Waits until the group has a coordinator, and returns its port. */
     int coordinatorPort() throws InterruptedException {
-        retries.start();
-        while (coordinator == null) {
-            retries.backOff();
-            coordinator = findCoordinator();
-        }
-        return Utils.getPort(coordinator);
+        return Utils.getPort(retries.until(this::findCoordinator, address -> true));
     }
 
     /** Returns the coordinator's address, or null if there is none yet. */
     private String findCoordinator() {
-        var request = new FindCoordinatorRequestData().setKey(groupId);
-        ByteBufferAccessor body = router.call(null, ApiKeys.FIND_COORDINATOR, FIND_VERSION, request);
-        var response = body == null ? null : new FindCoordinatorResponseData(body, FIND_VERSION);
+        var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(groupId));
+        var all = router.call(null, Api.FIND_COORDINATOR, request);
+        var response = all == null ? null : all.coordinators().get(0);
         return response != null && retries.succeeded(response.errorCode(), response.errorMessage())
                 ? Utils.formatAddress(response.host(), response.port())
                 : null;

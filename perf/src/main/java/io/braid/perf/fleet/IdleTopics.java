@@ -3,6 +3,7 @@ package io.braid.perf.fleet;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.wire.Api;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -10,7 +11,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -21,7 +21,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record IdleTopics(LoadTopics topics, int perActive) {
     /** The last version whose response omits the configuration of each topic. */
-    private static final short VERSION = 4;
+    private static final Api<CreateTopicsResponseData> CREATE =
+            Api.of(ApiKeys.CREATE_TOPICS, 4, CreateTopicsResponseData::new);
 
     private static final int TOPICS_PER_REQUEST = 4_000;
     private static final int CONNECTIONS = 3;
@@ -42,7 +43,8 @@ record IdleTopics(LoadTopics topics, int perActive) {
                     long from;
                     while (!driver.stopping() && (from = next.getAndAdd(TOPICS_PER_REQUEST)) < total()) {
                         long to = Math.min(total(), from + TOPICS_PER_REQUEST);
-                        send(router, retries, request(from, to));
+                        var request = request(from, to);
+                        retries.until(() -> router.call(null, CREATE, request), result -> allExist(result, retries));
                         progress.addAndGet(to - from);
                     }
                 } finally {
@@ -64,16 +66,6 @@ record IdleTopics(LoadTopics topics, int perActive) {
                     .setReplicationFactor((short) topics.replicas()));
         }
         return new CreateTopicsRequestData().setTopics(created);
-    }
-
-    private static void send(Router router, Retries retries, CreateTopicsRequestData request)
-            throws InterruptedException {
-        retries.start();
-        ByteBufferAccessor body;
-        do {
-            retries.backOff();
-            body = router.call(null, ApiKeys.CREATE_TOPICS, VERSION, request);
-        } while (body == null || !allExist(new CreateTopicsResponseData(body, VERSION), retries));
     }
 
     private static boolean allExist(CreateTopicsResponseData response, Retries retries) {

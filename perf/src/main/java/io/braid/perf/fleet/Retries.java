@@ -4,6 +4,8 @@ import io.braid.perf.measure.ResultLine;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,6 +34,17 @@ final class Retries {
     void start() {
         startedNs = System.nanoTime();
         backoffMs = 0;
+    }
+
+    /** Repeats a request until its response is accepted, and returns that response. A failed attempt may return null. */
+    <R> R until(Supplier<R> attempt, Predicate<R> accepted) throws InterruptedException {
+        start();
+        R response = attempt.get();
+        while (response == null || !accepted.test(response)) {
+            backOff();
+            response = attempt.get();
+        }
+        return response;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
@@ -31,7 +31,7 @@ import org.apache.kafka.common.utils.Utils;
  */
 final class Router implements AutoCloseable {
     /** A version with fixed-width fields, which can be parsed without an object per partition. */
-    private static final short METADATA_VERSION = 7;
+    private static final Api<ByteBuffer> METADATA = Api.unparsed(ApiKeys.METADATA, 7);
 
     private static final int PARTITIONS_PER_METADATA = 100_000;
     private static final int TOPICS_PER_METADATA = 1_000;
@@ -70,12 +70,7 @@ final class Router implements AutoCloseable {
      * @param request builds the request for the partitions of one leader
      * @param response passes each partition's error to {@link #succeeded}, and then calls {@link #complete}
      */
-    void exchange(
-            ApiKeys api,
-            short version,
-            int[] partitions,
-            Function<int[], ApiMessage> request,
-            Consumer<ByteBufferAccessor> response)
+    <R> void exchange(Api<R> api, int[] partitions, Function<int[], ApiMessage> request, Consumer<R> response)
             throws InterruptedException {
         for (int partition : partitions) {
             pending.set(partition);
@@ -85,9 +80,9 @@ final class Router implements AutoCloseable {
         while (left.length > 0) {
             failed = false;
             stale = false;
-            for (int slot : send(api, version, left, request)) {
+            for (int slot : send(api, left, request)) {
                 try {
-                    response.accept(new ByteBufferAccessor(connection(slot).receive(api, version)));
+                    response.accept(api.parse(connection(slot).receive(api)));
                 } catch (IOException e) {
                     disconnect(slot, e);
                 }
@@ -103,7 +98,7 @@ final class Router implements AutoCloseable {
     }
 
     /** Returns the slots to which a request was sent. */
-    private List<Integer> send(ApiKeys api, short version, int[] partitions, Function<int[], ApiMessage> request) {
+    private List<Integer> send(Api<?> api, int[] partitions, Function<int[], ApiMessage> request) {
         List<Integer> sent = new ArrayList<>();
         for (int slot = 0; slot < addresses.size(); slot++) {
             int leader = slot;
@@ -114,7 +109,7 @@ final class Router implements AutoCloseable {
                 stale = true;
             } else if (led.length > 0) {
                 try {
-                    connection(slot).send(api, version, request.apply(led));
+                    connection(slot).send(api, request.apply(led));
                     sent.add(slot);
                 } catch (IOException e) {
                     disconnect(slot, e);
@@ -157,10 +152,10 @@ final class Router implements AutoCloseable {
      * @param address the broker's {@code host:port}, or null for any broker
      * @return the response, which is valid until the next request, or null if the connection failed
      */
-    ByteBufferAccessor call(String address, ApiKeys api, short version, ApiMessage request) {
+    <R> R call(String address, Api<R> api, ApiMessage request) {
         int slot = address == null ? 1 + Math.floorMod(nextAny++, addresses.size() - 1) : slot(address);
         try {
-            return connection(slot).call(api, version, request);
+            return connection(slot).call(api, request);
         } catch (IOException e) {
             disconnect(slot, e);
             return null;
@@ -190,11 +185,10 @@ final class Router implements AutoCloseable {
     /** Requests and applies metadata. Returns false if the connection failed. */
     private boolean describe(List<MetadataRequestTopic> names, boolean create) {
         MetadataRequestData request = new MetadataRequestData().setTopics(names).setAllowAutoTopicCreation(create);
-        ByteBufferAccessor response = call(null, ApiKeys.METADATA, METADATA_VERSION, request);
-        if (response == null) {
+        ByteBuffer in = call(null, METADATA, request);
+        if (in == null) {
             return false;
         }
-        ByteBuffer in = response.buffer();
         in.getInt(); // throttle time
         Map<Integer, Integer> slots = new HashMap<>();
         for (int left = in.getInt(); left > 0; left--) {

@@ -1,6 +1,7 @@
 package io.braid.perf.groups;
 
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -9,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Pipelines the heartbeats of many members over one connection. Owned by one thread; blocks. */
 final class HeartbeatLoad {
-    private static final short HEARTBEAT = 1;
+    private static final Api<ConsumerGroupHeartbeatResponseData> HEARTBEAT =
+            Api.of(ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, ConsumerGroupHeartbeatResponseData::new);
     private static final int IN_FLIGHT = 16;
     private static final long RETRY_MS = 50;
     private static final long JOIN_LIMIT_NS = TimeUnit.MINUTES.toNanos(3);
@@ -75,7 +76,7 @@ final class HeartbeatLoad {
     /** Sends one heartbeat. Returns whether it first had to read a response, and that had a retriable error. */
     private boolean send(HeartbeatMember member, LatencyRecorder took) throws IOException {
         boolean again = sent.size() == IN_FLIGHT && receive(took);
-        connection.send(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HEARTBEAT, member.next());
+        connection.send(HEARTBEAT, member.next());
         sent.add(new Sent(member, System.nanoTime()));
         return again;
     }
@@ -89,11 +90,9 @@ final class HeartbeatLoad {
     }
 
     private boolean receive(LatencyRecorder took) throws IOException {
-        var response = connection.receive(ApiKeys.CONSUMER_GROUP_HEARTBEAT, HEARTBEAT);
+        var response = connection.receive(HEARTBEAT);
         Sent one = sent.remove();
         took.record(System.nanoTime() - one.sentNs());
-        return one.member()
-                        .onResponse(new ConsumerGroupHeartbeatResponseData(new ByteBufferAccessor(response), HEARTBEAT))
-                != Errors.NONE;
+        return one.member().onResponse(HEARTBEAT.parse(response)) != Errors.NONE;
     }
 }

@@ -68,12 +68,29 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         return new TopicPartition(topicOf(index), partitionOf(index));
     }
 
-    public List<TopicPartition> all() {
-        List<TopicPartition> all = new ArrayList<>(partitions);
-        for (int i = 0; i < partitions; i++) {
-            all.add(at(i));
+    /** Returns the partitions with these global indexes. Neighbors in one topic share its name string. */
+    public List<TopicPartition> at(int[] indexes) {
+        List<TopicPartition> found = new ArrayList<>(indexes.length);
+        for (int i = 0; i < indexes.length; i++) {
+            boolean sameTopic = i > 0 && indexes[i] / perTopic == indexes[i - 1] / perTopic;
+            String topic = sameTopic ? found.get(i - 1).topic() : topicOf(indexes[i]);
+            found.add(new TopicPartition(topic, partitionOf(indexes[i])));
         }
-        return all;
+        return found;
+    }
+
+    public List<TopicPartition> all() {
+        return at(range(0, partitions));
+    }
+    /** Returns up to {@code count} consecutive global indexes. */
+    public int[] range(int from, int count) {
+        return IntStream.range(from, from + Math.min(partitions - from, count)).toArray();
+    }
+    /** Returns about {@code count} evenly spaced global indexes. The seed selects the first. */
+    public int[] sample(int count, int seed) {
+        int step = Math.max(1, partitions / count);
+        return IntStream.iterate(Math.floorMod(seed, step), index -> index < partitions, index -> index + step)
+                .toArray();
     }
 
     /** Creates the topics. They may not accept writes yet on return. */

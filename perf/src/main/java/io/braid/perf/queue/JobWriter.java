@@ -2,7 +2,9 @@ package io.braid.perf.queue;
 
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
+import io.braid.perf.wire.Requests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,18 +17,12 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Writes to a single node without metadata requests, so a million topics cost the client nothing. Owned by one thread; blocks. */
 final class JobWriter implements AutoCloseable {
-    /** The last Produce version that uses topic names. */
-    private static final short VERSION = 12;
     /** About 16 KiB, the default batch size of Kafka's producer. */
     private static final int BATCH_RECORDS = 140;
 
@@ -73,7 +69,7 @@ final class JobWriter implements AutoCloseable {
     /** Writes the buffered jobs. Retries, because a new partition may not have its leader yet. */
     void flush() throws IOException, InterruptedException {
         for (int waitedMs = 0; !batches.isEmpty(); waitedMs += RETRY_MS) {
-            var response = new ProduceResponseData(connection.call(ApiKeys.PRODUCE, VERSION, request()), VERSION);
+            var response = connection.call(Api.PRODUCE, request());
             for (var topic : response.responses()) {
                 for (var partition : topic.partitionResponses()) {
                     Errors error = Errors.forCode(partition.errorCode());
@@ -92,18 +88,11 @@ final class JobWriter implements AutoCloseable {
     }
 
     private ProduceRequestData request() {
-        Map<String, TopicProduceData> topics = new LinkedHashMap<>();
-        batches.forEach((partition, records) -> topics.computeIfAbsent(
-                        partition.topic(), name -> new TopicProduceData().setName(name))
-                .partitionData()
-                .add(new PartitionProduceData()
-                        .setIndex(partition.partition())
-                        .setRecords(
-                                MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new)))));
-        ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        request.topicData().addAll(topics.values());
-        return request;
+        List<TopicPartition> partitions = List.copyOf(batches.keySet());
+        return Requests.produce(partitions, i -> {
+            SimpleRecord[] records = batches.get(partitions.get(i)).toArray(SimpleRecord[]::new);
+            return MemoryRecords.withRecords(Compression.NONE, records);
+        });
     }
 
     @Override

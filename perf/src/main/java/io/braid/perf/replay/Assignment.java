@@ -1,6 +1,8 @@
 package io.braid.perf.replay;
 
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
+import io.braid.perf.wire.Requests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -8,14 +10,9 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -25,8 +22,6 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * @param partitions in ascending order
  */
 record Assignment(InetSocketAddress leader, String topic, List<Integer> partitions) {
-    private static final short LIST_OFFSETS_VERSION = 7;
-    private static final short INIT_PRODUCER_ID_VERSION = 4;
     private static final long RETRY_MS = 50;
 
     /** Divides the partitions of each leader among at most the given number of connections. */
@@ -46,21 +41,18 @@ record Assignment(InetSocketAddress leader, String topic, List<Integer> partitio
         return all;
     }
 
+    List<TopicPartition> topicPartitions() {
+        return partitions.stream()
+                .map(index -> new TopicPartition(topic, index))
+                .toList();
+    }
+
     /** Requests the end offsets, and returns them in an array that is indexed by partition. */
     long[] endOffsets() throws IOException {
-        ListOffsetsTopic wanted = new ListOffsetsTopic().setName(topic);
-        for (int partition : partitions) {
-            wanted.partitions()
-                    .add(new ListOffsetsPartition()
-                            .setPartitionIndex(partition)
-                            .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP));
-        }
-        ListOffsetsRequestData request =
-                new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(wanted));
+        var request = Requests.listOffsets(topicPartitions(), ListOffsetsRequest.LATEST_TIMESTAMP);
         long[] offsets = new long[Collections.max(partitions) + 1];
         try (Connection connection = new Connection(leader)) {
-            var response = new ListOffsetsResponseData(
-                    connection.call(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, request), LIST_OFFSETS_VERSION);
+            var response = connection.call(Api.LIST_OFFSETS, request);
             for (var partition : response.topics().get(0).partitions()) {
                 requireSuccess(partition.partitionIndex(), partition.errorCode());
                 offsets[partition.partitionIndex()] = partition.offset();
@@ -74,9 +66,7 @@ record Assignment(InetSocketAddress leader, String topic, List<Integer> partitio
         InitProducerIdRequestData request = new InitProducerIdRequestData().setTransactionalId(null);
         try (Connection connection = new Connection(leader)) {
             while (true) {
-                var response = new InitProducerIdResponseData(
-                        connection.call(ApiKeys.INIT_PRODUCER_ID, INIT_PRODUCER_ID_VERSION, request),
-                        INIT_PRODUCER_ID_VERSION);
+                var response = connection.call(Api.INIT_PRODUCER_ID, request);
                 Errors error = Errors.forCode(response.errorCode());
                 if (!(error.exception() instanceof RetriableException)) {
                     error.maybeThrow();

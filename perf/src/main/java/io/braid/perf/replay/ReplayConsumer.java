@@ -1,17 +1,15 @@
 package io.braid.perf.replay;
 
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
+import io.braid.perf.wire.Requests;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -22,10 +20,7 @@ import org.apache.kafka.common.record.internal.Records;
  * the batch headers, and checks that their offsets are contiguous. Owned by one thread.
  */
 final class ReplayConsumer implements Closeable {
-    private static final short VERSION = 12;
-    private static final int PARTITION_BYTES = 1 << 20;
     private static final int RESPONSE_BYTES = 50 << 20;
-    private static final int WAIT_MS = 500;
 
     private final Assignment assignment;
     private final long[] startOffsets;
@@ -40,19 +35,8 @@ final class ReplayConsumer implements Closeable {
         this.startOffsets = startOffsets;
         this.endOffsets = endOffsets;
         positions = new FetchPartition[endOffsets.length];
-        FetchTopic topic = new FetchTopic().setTopic(assignment.topic());
-        for (int partition : assignment.partitions()) {
-            positions[partition] = new FetchPartition()
-                    .setPartition(partition)
-                    .setFetchOffset(startOffsets[partition])
-                    .setPartitionMaxBytes(PARTITION_BYTES);
-            topic.partitions().add(positions[partition]);
-        }
-        request = new FetchRequestData()
-                .setMinBytes(1)
-                .setMaxBytes(RESPONSE_BYTES)
-                .setMaxWaitMs(WAIT_MS)
-                .setTopics(List.of(topic));
+        request = Requests.fetch(assignment.topicPartitions(), RESPONSE_BYTES, i -> 0); // Each read sets the offsets.
+        request.topics().get(0).partitions().forEach(position -> positions[position.partition()] = position);
         connection = new Connection(assignment.leader());
     }
 
@@ -73,9 +57,10 @@ final class ReplayConsumer implements Closeable {
     }
 
     private Traffic fetch() throws IOException {
-        ByteBufferAccessor body = connection.call(ApiKeys.FETCH, VERSION, request);
+        connection.send(Api.FETCH, request);
+        ByteBuffer body = connection.receive(Api.FETCH);
         int bytes = body.remaining();
-        FetchResponseData response = new FetchResponseData(body, VERSION);
+        FetchResponseData response = Api.FETCH.parse(body);
         Errors.forCode(response.errorCode()).maybeThrow();
         long records = 0;
         for (var topic : response.responses()) {

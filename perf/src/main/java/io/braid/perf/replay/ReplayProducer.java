@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
@@ -32,15 +33,15 @@ final class ReplayProducer implements Closeable {
     ReplayProducer(Assignment assignment, RequestShape shape) throws IOException, InterruptedException {
         this.assignment = assignment;
         recordsPerBatch = shape.records();
-        List<Integer> partitions = assignment.partitions();
+        List<TopicPartition> partitions = assignment.topicPartitions();
         requestsPerPass = (partitions.size() + shape.batches() - 1) / shape.batches();
         long producerId = assignment.newProducerId();
-        JsonValues values = new JsonValues(partitions.get(0));
+        JsonValues values = new JsonValues(partitions.get(0).partition());
         long passBytes = (long) partitions.size() * shape.records() * shape.valueBytes();
         for (long bytes = 0; bytes < CYCLE_BYTES; bytes += passBytes) {
             for (int from = 0; from < partitions.size(); from += shape.batches()) {
-                List<Integer> some = partitions.subList(from, Math.min(partitions.size(), from + shape.batches()));
-                cycle.add(new EncodedProduce(assignment.topic(), some, producerId, shape, values));
+                var some = partitions.subList(from, Math.min(partitions.size(), from + shape.batches()));
+                cycle.add(new EncodedProduce(some, producerId, shape, values));
             }
         }
         startOffsets = assignment.endOffsets();

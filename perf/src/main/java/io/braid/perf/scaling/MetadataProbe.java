@@ -1,20 +1,23 @@
 package io.braid.perf.scaling;
 
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 
 /** Measures a full Metadata request and the length of the metadata log. Stateless; blocks. */
 final class MetadataProbe {
-    private static final short VERSION = 12;
+    private static final Api<MetadataResponseData> METADATA = Api.of(ApiKeys.METADATA, 12, MetadataResponseData::new);
     private static final int TIMES = 3;
 
     private MetadataProbe() {}
@@ -24,30 +27,23 @@ final class MetadataProbe {
      * {@code partitionsDescribed}.
      */
     static void describe(InetSocketAddress broker, ResultLine line) throws IOException {
-        long[] tookNs = new long[TIMES];
-        long bytes = 0;
-        MetadataResponseData last = null;
+        List<Double> tookMs = new ArrayList<>();
+        ByteBuffer response = null;
         try (Connection connection = new Connection(broker)) {
             for (int i = 0; i < TIMES; i++) {
                 long startedNs = System.nanoTime();
                 connection.send(
-                        ApiKeys.METADATA,
-                        VERSION,
-                        new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false));
-                var response = connection.receive(ApiKeys.METADATA, VERSION);
-                bytes = response.remaining();
-                tookNs[i] = System.nanoTime() - startedNs;
-                last = i == TIMES - 1 ? new MetadataResponseData(new ByteBufferAccessor(response), VERSION) : null;
+                        METADATA, new MetadataRequestData().setTopics(null).setAllowAutoTopicCreation(false));
+                response = connection.receive(METADATA);
+                tookMs.add((System.nanoTime() - startedNs) / 1e6);
             }
         }
-        Arrays.sort(tookNs);
-        line.put("metadataBytes", bytes)
-                .put("metadataMs", tookNs[TIMES / 2] / 1e6)
-                .put(
-                        "partitionsDescribed",
-                        last.topics().stream()
-                                .mapToLong(topic -> topic.partitions().size())
-                                .sum());
+        line.put("metadataBytes", response.remaining())
+                .put("metadataMs", Sample.of(tookMs).orElseThrow().median());
+        long described = METADATA.parse(response).topics().stream()
+                .mapToLong(topic -> topic.partitions().size())
+                .sum();
+        line.put("partitionsDescribed", described);
     }
 
     /**

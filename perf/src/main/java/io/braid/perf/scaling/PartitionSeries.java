@@ -2,6 +2,7 @@ package io.braid.perf.scaling;
 
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.NodeTimer;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.DiskUse;
@@ -10,7 +11,6 @@ import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeLimits;
 import io.braid.perf.nodes.TimeLimit;
 import io.braid.perf.nodes.TimeLimit.StepFailed;
-import io.braid.perf.wire.FillPlan;
 import io.braid.perf.wire.Filler;
 import java.io.IOException;
 import java.time.Duration;
@@ -32,30 +32,13 @@ final class PartitionSeries {
     private static final int NODE = 1;
     private static final int PROBES_AFTER_CREATE = 100;
     private static final int PROBES_AFTER_START = 200;
-    private static final int PARTITIONS_A_REQUEST = 1_000;
-    private static final int CONNECTIONS = 2;
-    private static final int IN_FLIGHT = 4;
 
     private final LocalCluster node;
     private final SeriesPlan plan;
     private final Consumer<String> progress;
     private final Random random = new Random(1);
-    private final List<Filled> filled = new ArrayList<>();
+    private final List<Filler> filled = new ArrayList<>();
     private long heapEmptyBytes;
-
-    /** The topics added for one partition count, and the number of records in each partition. */
-    private static final class Filled {
-        private final FillPlan plan;
-        private int rounds = 1;
-
-        Filled(FillPlan plan) {
-            this.plan = plan;
-        }
-
-        LoadTopics topics() {
-            return plan.topics();
-        }
-    }
 
     /** Requires a running single-node cluster without topics. */
     PartitionSeries(LocalCluster node, SeriesPlan plan, Consumer<String> progress) {
@@ -97,23 +80,16 @@ final class PartitionSeries {
     }
 
     private int partitions() {
-        return filled.stream().mapToInt(one -> one.plan.partitions()).sum();
+        return filled.stream().mapToInt(one -> one.topics().partitions()).sum();
     }
 
     private void grow(int count, AtomicInteger created, ResultLine line, TimeLimit time)
             throws StepFailed, IOException, InterruptedException {
         int before = partitions();
         LoadTopics topics = new LoadTopics("series-" + count, count - before, plan.perTopic(), 1);
-        FillPlan fill = new FillPlan(
-                topics,
-                plan.recordBytes(),
-                Math.min(PARTITIONS_A_REQUEST, topics.partitions()),
-                CONNECTIONS,
-                IN_FLIGHT,
-                true,
-                false);
+        var fill = new Filler(node.address(NODE), topics, plan.recordBytes(), Filler.Pipelining.DEFAULT, true, false);
         step(time, "creating partitions", () -> create(topics, before, created, line));
-        filled.add(new Filled(fill));
+        filled.add(fill);
         step(time, "writing a record to every partition", () -> fill(fill, line));
         step(time, "describing all topics", () -> MetadataProbe.describe(node.address(NODE), line));
         step(time, "measuring", () -> measure(count, line));
@@ -148,23 +124,24 @@ final class PartitionSeries {
     }
 
     /** Writes one record to every partition, and reports the timing of the attempt that succeeded. */
-    private void fill(FillPlan fill, ResultLine line) throws IOException, InterruptedException {
+    private void fill(Filler fill, ResultLine line) throws IOException, InterruptedException {
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         AtomicInteger attempts = new AtomicInteger(1);
-        new Filler(node.address(NODE), fill).fillWhenReady(0, limit(), () -> {
+        fill.fillWhenReady(0, limit(), () -> {
             attempts.incrementAndGet();
             timer.restart();
         });
         double ms = timer.elapsedMs();
         line.put("fillMs", ms)
-                .put("fillRecordsPerS", fill.partitions() / ms * 1000)
+                .put("fillRecordsPerS", fill.topics().partitions() / ms * 1000)
                 .put("fillCpuMs", timer.cpuMs())
                 .put("fillAttempts", attempts.get());
     }
 
-    private void writeAgain() throws IOException, InterruptedException {
-        for (Filled one : filled) {
-            new Filler(node.address(NODE), one.plan).fill(one.rounds++, 1);
+    /** Writes the next round. Topics have received one round for each count since their creation. */
+    private void writeAgain() throws IOException {
+        for (int i = 0; i < filled.size(); i++) {
+            filled.get(i).fill(filled.size() - i, 1);
         }
     }
 
@@ -192,7 +169,7 @@ final class PartitionSeries {
     private void restart(String name, ResultLine line, Driver.Task end) throws Exception {
         end.run();
         long startedNs = System.nanoTime();
-        List<LoadTopics> topics = filled.stream().map(Filled::topics).toList();
+        List<LoadTopics> topics = filled.stream().map(Filler::topics).toList();
         node.launch(NODE);
         Driver probe = new Driver()
                 .start("probe", () -> Probe.run(node.bootstrap(), topics, PROBES_AFTER_START, limit(), random));

@@ -2,6 +2,7 @@ package io.braid.perf.scaling;
 
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.NodeTimer;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.DiskUse;

@@ -2,15 +2,13 @@ package io.braid.perf.transactions;
 
 import io.braid.perf.measure.CoordinatorCommand;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import picocli.CommandLine.Command;
@@ -22,7 +20,6 @@ import picocli.CommandLine.Option;
         description = "Initialize many transactional ids on a single-broker cluster, using raw requests over one"
                 + " connection. With --pid, reports their heap usage.")
 final class IdsCommand extends CoordinatorCommand {
-    private static final short INIT_VERSION = 4;
     private static final int TIMEOUT_MS = 60_000;
     private static final int IN_FLIGHT = 64;
 
@@ -62,18 +59,14 @@ final class IdsCommand extends CoordinatorCommand {
     }
 
     private static void sendInit(Connection connection, ArrayDeque<String> requested, String id) throws IOException {
-        connection.send(
-                ApiKeys.INIT_PRODUCER_ID,
-                INIT_VERSION,
-                new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS));
+        var request = new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS);
+        connection.send(Api.INIT_PRODUCER_ID, request);
         requested.add(id);
     }
 
     private static boolean receiveInit(Connection connection) throws IOException {
-        Errors error = Errors.forCode(new InitProducerIdResponseData(
-                        new ByteBufferAccessor(connection.receive(ApiKeys.INIT_PRODUCER_ID, INIT_VERSION)),
-                        INIT_VERSION)
-                .errorCode());
+        var response = Api.INIT_PRODUCER_ID.parse(connection.receive(Api.INIT_PRODUCER_ID));
+        Errors error = Errors.forCode(response.errorCode());
         if (error == Errors.NONE || error.exception() instanceof RetriableException) {
             return error == Errors.NONE;
         }

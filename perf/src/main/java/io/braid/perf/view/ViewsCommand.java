@@ -14,7 +14,6 @@ import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
-import io.braid.perf.wire.FillPlan;
 import io.braid.perf.wire.Filler;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,9 +47,6 @@ public final class ViewsCommand extends PerfCommand {
     private static final String PREFIX = "devices";
     private static final String VIEW = "all-devices";
     private static final String ORDINARY = "ordinary";
-    private static final int TOPICS_A_REQUEST = 1_000;
-    private static final int CONNECTIONS = 2;
-    private static final int IN_FLIGHT = 4;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int QUIET_SECONDS = 10;
 
@@ -165,9 +161,7 @@ public final class ViewsCommand extends PerfCommand {
         log("creating " + count + " topics with " + records + " records each");
         LoadTopics many = new LoadTopics(PREFIX, count, 1, 1);
         many.create(node.brokers());
-        int perRequest = Math.min(TOPICS_A_REQUEST, count);
-        FillPlan plan = new FillPlan(many, recordBytes, perRequest, CONNECTIONS, IN_FLIGHT, idempotent, true);
-        Filler filler = new Filler(node.address(NODE), plan);
+        Filler filler = new Filler(node.address(NODE), many, recordBytes, Filler.Pipelining.DEFAULT, idempotent, true);
         for (int round = 0; round < records; round++) {
             filler.fillWhenReady(round, TIMEOUT, () -> {});
         }

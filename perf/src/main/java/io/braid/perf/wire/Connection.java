@@ -8,11 +8,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
@@ -20,7 +18,6 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /** A blocking connection to a node. Responses arrive in request order. Owned by one thread. */
 public final class Connection implements AutoCloseable {
-    private static final short FIND_VERSION = 4;
     private static final String CLIENT_ID = "braid-perf";
 
     private final Frames frames;
@@ -39,13 +36,14 @@ public final class Connection implements AutoCloseable {
     }
 
     /** Sends a request without waiting for its response. */
-    public void send(ApiKeys api, short version, ApiMessage request) throws IOException {
+    public void send(Api<?> api, ApiMessage request) throws IOException {
+        short version = api.version();
         RequestHeaderData header = new RequestHeaderData()
-                .setRequestApiKey(api.id)
+                .setRequestApiKey(api.key().id)
                 .setRequestApiVersion(version)
                 .setCorrelationId(nextCorrelationId++)
                 .setClientId(CLIENT_ID);
-        short headerVersion = api.requestHeaderVersion(version);
+        short headerVersion = api.key().requestHeaderVersion(version);
         ObjectSerializationCache sizes = new ObjectSerializationCache();
         int bytes = header.size(sizes, headerVersion) + request.size(sizes, version);
         if (out.capacity() < bytes + Integer.BYTES) {
@@ -61,10 +59,10 @@ public final class Connection implements AutoCloseable {
     }
 
     /** Waits for the next response and returns its body, which is valid until the next call. */
-    public ByteBuffer receive(ApiKeys api, short version) throws IOException {
+    public ByteBuffer receive(Api<?> api) throws IOException {
         ByteBuffer in = frames.receive();
         ResponseHeaderData header =
-                new ResponseHeaderData(new ByteBufferAccessor(in), api.responseHeaderVersion(version));
+                new ResponseHeaderData(new ByteBufferAccessor(in), api.key().responseHeaderVersion(api.version()));
         if (header.correlationId() != awaitedCorrelationId++) {
             throw new IOException("the response to request " + header.correlationId() + " arrived out of order");
         }
@@ -72,15 +70,14 @@ public final class Connection implements AutoCloseable {
     }
 
     /** Sends a request and waits for its response, which is valid until the next call. */
-    public ByteBufferAccessor call(ApiKeys api, short version, ApiMessage request) throws IOException {
-        send(api, version, request);
-        return new ByteBufferAccessor(receive(api, version));
+    public <R> R call(Api<R> api, ApiMessage request) throws IOException {
+        send(api, request);
+        return api.parse(receive(api));
     }
 
     public List<Coordinator> coordinators(CoordinatorType type, List<String> keys) throws IOException {
         var request = new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(keys);
-        return new FindCoordinatorResponseData(call(ApiKeys.FIND_COORDINATOR, FIND_VERSION, request), FIND_VERSION)
-                .coordinators();
+        return call(Api.FIND_COORDINATOR, request).coordinators();
     }
 
     /** Waits until every key has a coordinator. The first lookup creates the coordinators' topic. */

@@ -1,17 +1,17 @@
 package io.braid.perf.wire;
 
 import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.LoadTopics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -19,21 +19,24 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * Writes in rounds, each of which adds one record to every partition. Uses one batch per record and many batches per
  * request. Each partition always uses the same connection, which preserves its order. Blocks; uses one thread per
  * connection.
+ *
+ * @param address the broker that leads all the partitions
+ * @param idempotent whether each partition gets its own producer id
+ * @param alone whether this is the only writer, so that the record of round N must get offset N
  */
-public final class Filler {
-    /** The last Produce version that uses topic names. */
-    private static final short VERSION = 12;
-
-    private static final int TIMEOUT_MS = 60_000;
+public record Filler(
+        InetSocketAddress address,
+        LoadTopics topics,
+        int recordBytes,
+        Pipelining pipelining,
+        boolean idempotent,
+        boolean alone) {
+    private static final long FIRST_PRODUCER_ID = 1L << 40;
     private static final long RETRY_MS = 100;
 
-    private final InetSocketAddress address;
-    private final FillPlan plan;
-
-    /** Creates a filler for the broker that leads all the partitions. */
-    public Filler(InetSocketAddress address, FillPlan plan) {
-        this.address = address;
-        this.plan = plan;
+    /** The partitions per request, the concurrent connections, and the in-flight requests of each connection. */
+    public record Pipelining(int perRequest, int connections, int inFlight) {
+        public static final Pipelining DEFAULT = new Pipelining(1_000, 2, 4);
     }
 
     /**
@@ -45,7 +48,7 @@ public final class Filler {
      */
     public void fill(int fromRound, int rounds) throws IOException {
         Driver driver = new Driver();
-        for (int i = 0; i < plan.connections(); i++) {
+        for (int i = 0; i < pipelining.connections(); i++) {
             int connection = i;
             driver.start("filler-" + i, () -> fillOver(connection, fromRound, rounds));
         }
@@ -80,57 +83,44 @@ public final class Filler {
     }
 
     private void fillOver(int number, int fromRound, int rounds) throws IOException {
-        RecordPattern pattern = new RecordPattern(plan.recordBytes(), null);
-        ByteBuffer batches = ByteBuffer.allocate(plan.partitionsPerRequest() * pattern.batchBytes());
-        List<int[]> sent = new ArrayList<>();
+        int perRequest = Math.min(pipelining.perRequest(), topics.partitions());
+        int stride = perRequest * pipelining.connections();
+        RecordPattern pattern = new RecordPattern(recordBytes, null);
+        ByteBuffer batches = ByteBuffer.allocate(perRequest * pattern.batchBytes());
+        Deque<Integer> sentRounds = new ArrayDeque<>();
         try (Connection connection = new Connection(address)) {
             for (int round = fromRound; round < fromRound + rounds; round++) {
-                for (int chunk = number; chunk < plan.chunks(); chunk += plan.connections()) {
-                    connection.send(ApiKeys.PRODUCE, VERSION, request(pattern, batches, chunk, round));
-                    sent.add(new int[] {chunk, round});
-                    if (sent.size() == plan.inFlight()) {
-                        await(connection, sent.remove(0));
+                for (int from = number * perRequest; from < topics.partitions(); from += stride) {
+                    connection.send(
+                            Api.PRODUCE, request(pattern, batches.clear(), topics.range(from, perRequest), round));
+                    sentRounds.add(round);
+                    if (sentRounds.size() == pipelining.inFlight()) {
+                        await(connection, sentRounds.remove());
                     }
                 }
             }
-            while (!sent.isEmpty()) {
-                await(connection, sent.remove(0));
+            for (int round : sentRounds) {
+                await(connection, round);
             }
         }
     }
 
-    private ProduceRequestData request(RecordPattern pattern, ByteBuffer batches, int chunk, int round) {
-        ProduceRequestData request = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(TIMEOUT_MS);
-        batches.clear();
-        ProduceRequestData.TopicProduceData topic = null;
-        for (int index = plan.firstOf(chunk); index < plan.endOf(chunk); index++) {
-            String name = plan.topics().topicOf(index);
-            if (topic == null || !topic.name().equals(name)) {
-                topic = new ProduceRequestData.TopicProduceData().setName(name);
-                request.topicData().add(topic);
-            }
-            int start = batches.position();
-            pattern.put(batches, index, round, plan.idempotent() ? plan.producerId(index) : -1, round);
-            topic.partitionData()
-                    .add(new ProduceRequestData.PartitionProduceData()
-                            .setIndex(plan.topics().partitionOf(index))
-                            .setRecords(MemoryRecords.readableRecords(batches.slice(start, pattern.batchBytes()))));
-        }
-        return request;
+    private ProduceRequestData request(RecordPattern pattern, ByteBuffer batches, int[] indexes, int round) {
+        IntFunction<MemoryRecords> batch =
+                i -> pattern.put(batches, indexes[i], round, idempotent ? FIRST_PRODUCER_ID + indexes[i] : -1, round);
+        return Requests.produce(topics.at(indexes), batch).setAcks((short) 1);
     }
 
-    private void await(Connection connection, int[] sent) throws IOException {
-        ByteBuffer reply = connection.receive(ApiKeys.PRODUCE, VERSION);
-        ProduceResponseData response = new ProduceResponseData(new ByteBufferAccessor(reply), VERSION);
-        for (ProduceResponseData.TopicProduceResponse topic : response.responses()) {
+    private void await(Connection connection, int round) throws IOException {
+        for (var topic : Api.PRODUCE.parse(connection.receive(Api.PRODUCE)).responses()) {
             for (ProduceResponseData.PartitionProduceResponse partition : topic.partitionResponses()) {
                 if (partition.errorCode() != Errors.NONE.code()) {
-                    throw new IOException(topic.name() + "-" + partition.index() + " round " + sent[1] + ": "
+                    throw new IOException(topic.name() + "-" + partition.index() + " round " + round + ": "
                             + Errors.forCode(partition.errorCode()) + " " + partition.errorMessage());
                 }
-                if (plan.alone() && partition.baseOffset() != sent[1]) {
+                if (alone && partition.baseOffset() != round) {
                     throw new IOException(topic.name() + "-" + partition.index() + ": offset " + partition.baseOffset()
-                            + " instead of " + sent[1]);
+                            + " instead of " + round);
                 }
             }
         }

@@ -55,11 +55,11 @@ public final class RecordPattern {
     }
 
     /**
-     * Writes a batch at the buffer's position.
+     * Writes a batch at the buffer's position, and returns it.
      *
      * @param producerId the producer id, or -1 for a non-idempotent batch
      */
-    public void put(ByteBuffer target, int partition, long offset, long producerId, int sequence) {
+    public MemoryRecords put(ByteBuffer target, int partition, long offset, long producerId, int sequence) {
         int start = target.position();
         target.put(template);
         target.putLong(start + PRODUCER_ID, producerId);
@@ -69,22 +69,7 @@ public final class RecordPattern {
         target.putLong(start + valueAt + 4, offset);
         target.putInt(start + valueAt + 12, mix(partition, offset));
         target.putInt(start + CRC, crcOf(target, start));
-    }
-
-    /** Describes how the batch at {@code start} differs from the expected one; returns null if it matches. */
-    String problem(ByteBuffer records, int start, int partition, long offset) {
-        if (records.limit() - start < template.length) {
-            return "has " + (records.limit() - start) + " bytes instead of " + template.length;
-        }
-        if (records.getLong(start) != offset) {
-            return "has offset " + records.getLong(start);
-        }
-        if (records.getInt(start + CRC) != crcOf(records, start)) {
-            return "has an invalid CRC";
-        }
-        return matches(records.slice(start + valueAt, valueBytes), partition, offset)
-                ? null
-                : "has an unexpected value";
+        return MemoryRecords.readableRecords(target.slice(start, template.length));
     }
 
     /** Returns the partition that a value names. */

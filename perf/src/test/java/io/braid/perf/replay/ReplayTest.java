@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,7 +51,7 @@ class ReplayTest {
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void replayedBatchesAreValid(String codec) {
         RequestShape shape = new RequestShape(200, 3, 2, Compression.of(codec).build());
-        EncodedProduce request = new EncodedProduce("t", List.of(0, 1), 7, shape, new JsonValues(1));
+        EncodedProduce request = new EncodedProduce(new LoadTopics("t", 2, 2, 1).all(), 7, shape, new JsonValues(1));
         for (int sequence : new int[] {3, 6}) {
             ByteBuffer frame = request.withSequence(sequence);
             assertThat(frame.getInt()).isEqualTo(frame.remaining());

@@ -1,21 +1,24 @@
-package io.braid.perf.scaling;
+package io.braid.perf.fleet;
 
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.NodeTimer;
 import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
-import io.braid.perf.wire.FillPlan;
-import io.braid.perf.wire.FillVerifier;
 import io.braid.perf.wire.Filler;
+import io.braid.perf.wire.RecordPattern;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,6 +30,7 @@ import picocli.CommandLine.Option;
                 + " corrupt or missing. BRAID_HEAP sets the node's heap size.")
 public final class FillCommand extends PerfCommand {
     private static final int NODE = 1;
+    private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
     @Option(names = "--data", paramLabel = "DIR", required = true, description = "Empty data directory for the node.")
     private Path data;
@@ -75,27 +79,27 @@ public final class FillCommand extends PerfCommand {
     public Integer call() throws Exception {
         LocalCluster node = BraidNodes.cluster(new BraidNodes.Setup(BraidNodes.command(), data, 1, heap(), settings))
                 .killOnExit();
-        FillPlan plan = plan("many", partitions);
+        Filler filler = filler(node, "many", partitions);
         try (node) {
             start(node, "start");
             long heapEmpty = ProcessStats.heapAfterGc(node.pid(NODE));
             if (few.isPresent()) {
-                fill(node, plan("few", few.get()), (int) ((long) partitions * rounds / few.get()), "fill-few");
+                fill(node, filler(node, "few", few.get()), (int) ((long) partitions * rounds / few.get()), "fill-few");
             }
-            fill(node, plan, rounds, "fill");
+            fill(node, filler, rounds, "fill");
             measure(node, heapEmpty);
-            check(node, plan, "check");
+            check(node, filler.topics(), "check");
             if (!noRestarts) {
                 node.stop(NODE);
                 start(node, "restart-clean");
                 measure(node, heapEmpty);
-                check(node, plan, "check-after-restart");
-                new Filler(node.address(NODE), plan).fill(rounds, 1);
+                check(node, filler.topics(), "check-after-restart");
+                filler.fill(rounds, 1);
                 rounds++;
                 node.kill(NODE);
                 start(node, "restart-killed");
                 measure(node, heapEmpty);
-                check(node, plan, "check-after-kill");
+                check(node, filler.topics(), "check-after-kill");
             }
         }
         return wrong ? 1 : 0;
@@ -105,10 +109,10 @@ public final class FillCommand extends PerfCommand {
         return Optional.ofNullable(System.getenv("BRAID_HEAP")).orElse("1g");
     }
 
-    private FillPlan plan(String topic, int topicPartitions) {
-        int perRequest = Math.min(partitionsPerRequest, topicPartitions);
-        LoadTopics topics = new LoadTopics(topic, topicPartitions, topicPartitions, 1);
-        return new FillPlan(topics, recordBytes, perRequest, connections, inFlight, idempotent, true);
+    private Filler filler(LocalCluster node, String topic, int count) {
+        var pipelining = new Filler.Pipelining(partitionsPerRequest, connections, inFlight);
+        LoadTopics topics = new LoadTopics(topic, count, count, 1);
+        return new Filler(node.address(NODE), topics, recordBytes, pipelining, idempotent, true);
     }
 
     private void start(LocalCluster node, String step) throws IOException, InterruptedException {
@@ -119,17 +123,17 @@ public final class FillCommand extends PerfCommand {
                 .put("nodeCpuMs", ProcessStats.cpuMs(node.pid(NODE))));
     }
 
-    private void fill(LocalCluster node, FillPlan plan, int times, String step)
+    private void fill(LocalCluster node, Filler filler, int times, String step)
             throws IOException, InterruptedException {
-        plan.topics().create(node.brokers());
+        filler.topics().create(node.brokers());
         NodeTimer timer = new NodeTimer(node.pid(NODE));
-        new Filler(node.address(NODE), plan).fill(0, times);
+        filler.fill(0, times);
         long ms = Math.max(1, (long) timer.elapsedMs());
         print(line(step)
-                .put("partitions", plan.partitions())
-                .put("records", (long) plan.partitions() * times)
+                .put("partitions", filler.topics().partitions())
+                .put("records", (long) filler.topics().partitions() * times)
                 .put("ms", ms)
-                .put("recordsPerS", (long) plan.partitions() * times * 1000 / ms)
+                .put("recordsPerS", (long) filler.topics().partitions() * times * 1000 / ms)
                 .put("nodeCpuMs", timer.cpuMs()));
     }
 
@@ -142,17 +146,26 @@ public final class FillCommand extends PerfCommand {
                 .put("diskBytes", LiveDirectory.bytes(node.data(NODE))));
     }
 
-    private void check(LocalCluster node, FillPlan plan, String step) throws IOException {
-        FillVerifier reader = new FillVerifier(node.address(NODE), plan);
+    private void check(LocalCluster node, LoadTopics topics, String step) throws InterruptedException {
+        Ledger ledger = new Ledger(partitions);
+        IntStream.range(0, rounds).forEach(round -> ledger.add(topics.range(0, partitions), 0));
+        Router router = new Router(node.brokers(), topics, new Retries(RETRY_TIMEOUT));
+        var reader = new FleetReader(router, ledger, new RecordPattern(recordBytes, null), Cleanup.of(Map.of()));
         NodeTimer timer = new NodeTimer(node.pid(NODE));
-        reader.check(rounds);
+        try (router) {
+            for (int from = 0; from < partitions; from += partitionsPerRequest) {
+                reader.verifyFromZero(topics.range(from, partitionsPerRequest));
+            }
+        } catch (KafkaException e) {
+            log(e.getMessage());
+            wrong = true;
+        }
         print(line(step)
-                .put("good", reader.records())
-                .put("wanted", (long) plan.partitions() * rounds)
+                .put("good", reader.counted())
+                .put("wanted", ledger.records())
                 .put("ms", (long) timer.elapsedMs())
                 .put("nodeCpuMs", timer.cpuMs()));
-        reader.problems().forEach(this::log);
-        wrong |= !reader.problems().isEmpty() || reader.records() != (long) plan.partitions() * rounds;
+        wrong |= reader.counted() != ledger.records();
     }
 
     private static ResultLine line(String step) {
