@@ -12,10 +12,7 @@ import io.braid.perf.load.CatchUpCommand;
 import io.braid.perf.load.ConnectionsCommand;
 import io.braid.perf.load.ConsumeLoadCommand;
 import io.braid.perf.load.EndToEndCommand;
-import io.braid.perf.load.FloodCommand;
-import io.braid.perf.load.OpenConnectionsCommand;
 import io.braid.perf.load.ProduceLoadCommand;
-import io.braid.perf.load.ReadBacklogCommand;
 import io.braid.perf.load.SoakCommand;
 import io.braid.perf.load.SpreadCommand;
 import io.braid.perf.load.StandbyCommand;
@@ -58,13 +55,10 @@ import picocli.CommandLine.Command;
             SpreadCommand.class,
             SoakCommand.class,
             ConnectionsCommand.class,
-            OpenConnectionsCommand.class,
             DevicesCommand.class,
             StreamsCommand.class,
             TenantsCommand.class,
             CatchUpCommand.class,
-            ReadBacklogCommand.class,
-            FloodCommand.class,
             FleetCommand.class,
             PipelineCommand.class,
             PipelineClientsCommand.class,

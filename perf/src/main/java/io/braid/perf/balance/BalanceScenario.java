@@ -4,17 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -23,10 +22,11 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Starts three nodes and writes a steady load while a scenario observes them. Owned by one thread. */
-abstract class BalanceScenario extends PerfCommand {
+abstract class BalanceScenario extends Benchmark {
     static final int NODES = 3;
     /** The number of writes per second to each hot partition, and to the other partitions together. */
     static final int WRITES_PER_SECOND = 2;
@@ -38,11 +38,8 @@ abstract class BalanceScenario extends PerfCommand {
             description = "Parent of the nodes' temporary directory.")
     private Path data;
 
-    @Option(names = "--heap", description = "Heap size per node.")
-    private String heap = "512m";
-
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
-    private Map<String, String> settings = new LinkedHashMap<>();
+    @Mixin
+    private NodeOptions nodeOptions = new NodeOptions("512m");
 
     private final SendFailures failedSends = new SendFailures();
     private LoadProducer producer;
@@ -51,32 +48,25 @@ abstract class BalanceScenario extends PerfCommand {
     /** Adds the results, and returns whether the balancer met the goal. */
     abstract boolean measure(ResultLine line) throws Exception;
 
-    abstract void validate();
+    @Override
+    protected final Path temporaryParent() {
+        return data;
+    }
 
     @Override
-    public final Integer call() throws Exception {
-        validate();
+    protected final void run() throws Exception {
         require(Files.isDirectory(data), "--data " + data + " is not a directory");
-        Path directory = Files.createTempDirectory(data.toAbsolutePath(), "braid-balance-");
-        log("the nodes use " + directory + ", which remains if the run fails");
         ResultLine line = new ResultLine("balance-" + spec.name()).put("broker", "braid");
-        boolean good;
-        try (LocalCluster nodes = BraidNodes.cluster(
-                        new BraidNodes.Setup(BraidNodes.command(), directory, NODES + 1, heap, settings))
-                .killOnExit()) {
-            cluster = nodes;
-            nodes.start(NODES);
-            try (LoadProducer opened = ClientKind.BRAID.producer(ProducerSettings.of(brokers()))) {
-                producer = opened;
-                good = measure(line);
-            }
+        cluster =
+                nodeOptions.braid(newDirectory(), NODES + 1, Map.of()).keepData(true); // for the analysis of a failure
+        defer(cluster::close);
+        cluster.start(NODES);
+        boolean balanced;
+        try (LoadProducer opened = ClientKind.BRAID.producer(ProducerSettings.of(brokers()))) {
+            producer = opened;
+            balanced = measure(line);
         }
-        good &= failedSends.count() == 0;
-        print(line.put("failedSends", failedSends.count()).put("good", good));
-        if (good) {
-            Directories.remove(directory);
-        }
-        return good ? 0 : 1;
+        print(line.put("failedSends", failedSends.count()).put("good", check(balanced && failedSends.count() == 0)));
     }
 
     private Brokers brokers() {

@@ -2,6 +2,7 @@ package io.braid.perf.balance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.perf.measure.FixedSchedule;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import picocli.CommandLine.Option;
 /** {@code braid perf balance hot}. It takes the loads from the brokers' append counters, not from the balancer. */
 @Command(
         name = "hot",
-        mixinStandardHelpOptions = true,
         description = "Send 80%% of the load to four partitions of one shard. Exits with 1 unless the busiest"
                 + " broker's traffic comes within 20%% of the mean in time, and nothing moves afterward.")
 final class HotCommand extends BalanceScenario {
@@ -26,6 +26,7 @@ final class HotCommand extends BalanceScenario {
     @Option(names = "--seconds", description = "Time for balancing.")
     private int seconds = 300;
 
+    @Range(min = 0)
     @Option(names = "--quiet-seconds", description = "Time without a move after that.")
     private int quietSeconds = 1_800;
 
@@ -36,13 +37,6 @@ final class HotCommand extends BalanceScenario {
     private String topic;
     private FixedSchedule schedule;
     private int writes;
-
-    @Override
-    void validate() {
-        require(
-                seconds > 0 && quietSeconds >= 0,
-                "--seconds must be positive, and --quiet-seconds must not be negative");
-    }
 
     @Override
     boolean measure(ResultLine line) throws Exception {

@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** {@code braid perf balance join}. It counts the final size of each replica that any broker gains. */
 @Command(
         name = "join",
-        mixinStandardHelpOptions = true,
         description = "Add a fourth broker under load. Exits with 1 unless it gets 90%% of an even share"
                 + " of the bytes, and the brokers copy at most 1.2 times that share.")
 final class JoinCommand extends BalanceScenario {
@@ -38,11 +37,6 @@ final class JoinCommand extends BalanceScenario {
     private final Map<Integer, Long> sizes = new HashMap<>();
     private final List<Replica> gained = new ArrayList<>();
     private Set<Replica> replicas = Set.of();
-
-    @Override
-    void validate() {
-        require(partitions > 0 && seconds > 0, "--partitions and --seconds must be positive");
-    }
 
     @Override
     boolean measure(ResultLine line) throws Exception {

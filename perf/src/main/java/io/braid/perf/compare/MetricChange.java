@@ -1,9 +1,10 @@
 package io.braid.perf.compare;
 
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** One metric of one workload, for this build and for a release. Immutable. */
@@ -13,12 +14,10 @@ record MetricChange(String workload, String field, Sample build, Sample release)
     private static final List<String> AT_A_RATE = List.of("p50Ms", "p99Ms", "cpuMicrosPerRecord");
 
     /** Returns the metrics of a workload that the result lines contain for both builds. */
-    static List<MetricChange> of(String workload, List<Map<String, Object>> results) {
-        List<Map<String, Object>> lines = results.stream()
-                .filter(line -> workload.equals(line.get("case")))
-                .toList();
+    static List<MetricChange> of(String workload, List<ResultLine> results) {
+        List<ResultLine> lines = Results.where(results, "case", workload);
         List<MetricChange> all = new ArrayList<>();
-        for (String field : lines.stream().anyMatch(line -> line.containsKey("rate")) ? AT_A_RATE : AT_FULL_SPEED) {
+        for (String field : lines.stream().anyMatch(line -> line.has("rate")) ? AT_A_RATE : AT_FULL_SPEED) {
             Optional<Sample> build = sample(lines, Workload.BRAID, field);
             Optional<Sample> release = sample(lines, Workload.RELEASE, field);
             if (build.isPresent() && release.isPresent()) {
@@ -28,11 +27,8 @@ record MetricChange(String workload, String field, Sample build, Sample release)
         return all;
     }
 
-    private static Optional<Sample> sample(List<Map<String, Object>> lines, String broker, String field) {
-        return Sample.of(lines.stream()
-                .filter(line -> broker.equals(line.get("broker")) && line.get(field) != null)
-                .map(line -> ((Number) line.get(field)).doubleValue())
-                .toList());
+    private static Optional<Sample> sample(List<ResultLine> lines, String broker, String field) {
+        return Sample.of(Results.values(Results.where(lines, "broker", broker), field));
     }
 
     double ratio() {

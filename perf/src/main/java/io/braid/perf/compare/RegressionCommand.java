@@ -1,9 +1,11 @@
 package io.braid.perf.compare;
 
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
+import io.braid.perf.measure.Table;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.PerfProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,8 +24,7 @@ import picocli.CommandLine.Option;
         name = "regression",
         description = "Benchmark this build and a release in turn. Exits with 1 if every run of a metric is worse than"
                 + " every run of the release, and the median by more than the tolerance. Requires an idle machine.")
-public final class RegressionCommand extends PerfCommand {
-    private static final String ROW = "%-15s %-19s %-24s %-24s %s%n";
+public final class RegressionCommand extends Benchmark {
 
     @Option(names = "--release", paramLabel = "FILE", required = true, description = "The bin/braid of the release.")
     private Path release;
@@ -31,6 +32,7 @@ public final class RegressionCommand extends PerfCommand {
     @Option(names = "--rounds", paramLabel = "N", description = "Rounds; fewer cause more false alarms.")
     private int rounds = BenchmarkSize.REGRESSION.rounds();
 
+    @Range(min = 0)
     @Option(names = "--tolerance", paramLabel = "PERCENT", description = "Accepted difference of the medians.")
     private double tolerance = 5;
 
@@ -47,35 +49,25 @@ public final class RegressionCommand extends PerfCommand {
     private Optional<Path> out = Optional.empty();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         require(
                 Files.isRegularFile(release) && Files.isExecutable(release),
                 "--release must be an executable file, but is " + release);
-        require(rounds >= 1, "--rounds must be at least 1, but is " + rounds);
-        require(tolerance >= 0, "--tolerance must be at least 0, but is " + tolerance);
+
         Session session = new ReplayWorkloads(tiny ? BenchmarkSize.TINY : BenchmarkSize.REGRESSION).regression();
         List<String> names = session.workloads().stream().map(Workload::name).toList();
         require(names.containsAll(only), "--only accepts " + names + ", but is " + only);
-        Path directory = out.isPresent() ? out.get() : Files.createTempDirectory("braid-regression-");
-        try {
-            ResultFile raw = new ResultFile(directory.resolve("raw.jsonl"));
-            int failed = runner(raw).run(List.of(session), workload -> selected(workload.name()));
-            List<Map<String, Object>> lines = Files.readAllLines(raw.path()).stream()
-                    .map(ResultLine::parse)
-                    .toList();
-            List<MetricChange> changes = names.stream()
-                    .filter(this::selected)
-                    .flatMap(name -> MetricChange.of(name, lines).stream())
-                    .toList();
-            report(changes);
-            if (failed > 0) {
-                log(failed + " measurements failed; see the messages above");
-            }
-            return failed > 0 || changes.stream().anyMatch(change -> change.regressed(tolerance)) ? 1 : 0;
-        } finally {
-            if (out.isEmpty()) {
-                Directories.remove(directory);
-            }
+        Path directory = out.isPresent() ? out.get() : newDirectory();
+        ResultFile raw = new ResultFile(directory.resolve("raw.jsonl"));
+        int failed = runner(raw).run(List.of(session), workload -> selected(workload.name()));
+        List<ResultLine> lines = Results.read(raw.path());
+        List<MetricChange> changes = names.stream()
+                .filter(this::selected)
+                .flatMap(name -> MetricChange.of(name, lines).stream())
+                .toList();
+        report(changes);
+        if (!check(failed == 0)) {
+            log(failed + " measurements failed; see the messages above");
         }
     }
 
@@ -96,6 +88,7 @@ public final class RegressionCommand extends PerfCommand {
     }
 
     private void report(List<MetricChange> changes) {
+        Table table = new Table("WORKLOAD", "METRIC", "THIS BUILD", "RELEASE", "RATIO");
         for (MetricChange change : changes) {
             print(new ResultLine(spec.name())
                     .put("case", change.workload())
@@ -104,19 +97,15 @@ public final class RegressionCommand extends PerfCommand {
                     .put("release", change.release().median())
                     .put("ratio", change.ratio())
                     .put("regressed", change.regressed(tolerance)));
-        }
-        err().printf(ROW, "WORKLOAD", "METRIC", "THIS BUILD", "RELEASE", "RATIO");
-        for (MetricChange change : changes) {
             String ratio = String.format(Locale.ROOT, "%.2f", change.ratio())
-                    + (change.regressed(tolerance) ? " regressed" : "");
-            err().printf(
-                            ROW,
-                            change.workload(),
-                            change.field(),
-                            change.build().text(),
-                            change.release().text(),
-                            ratio);
+                    + (check(!change.regressed(tolerance)) ? "" : " regressed");
+            table.row(
+                    change.workload(),
+                    change.field(),
+                    change.build().text(),
+                    change.release().text(),
+                    ratio);
         }
-        err().flush();
+        err().println(table.aligned());
     }
 }

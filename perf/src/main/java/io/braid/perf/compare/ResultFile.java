@@ -1,16 +1,16 @@
 package io.braid.perf.compare;
 
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The file of result lines. A workload's lines are appended together with a completion marker, so that a later run can
@@ -79,18 +79,13 @@ final class ResultFile {
                 .put("case", workload.name())
                 .put("broker", broker)
                 .put("round", round);
-        add(java.util.stream.Stream.concat(lines.stream(), java.util.stream.Stream.of(end))
-                .toList());
+        add(Stream.concat(lines.stream(), Stream.of(end)).toList());
         done.add(key(workload.name(), broker, round));
     }
 
     /** Appends lines without a completion marker: general information, or a failure to be retried. */
     void add(List<ResultLine> lines) throws IOException {
-        Files.writeString(
-                file,
-                lines.stream().map(line -> line.text() + "\n").collect(Collectors.joining()),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        Results.append(file, lines);
     }
 
     private static String key(Object name, Object broker, int round) {

@@ -2,15 +2,14 @@ package io.braid.perf.devices;
 
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.BrokerMemory;
-import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PartitionReadiness;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.wire.BoringSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -19,7 +18,6 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,18 +30,17 @@ import picocli.CommandLine.Option;
             "Prints a JSON line with acknowledgment latency and, with --pid, broker CPU per record and memory per"
                     + " connection. Supports PLAINTEXT, and SSL without client certificates."
         })
-public final class DevicesCommand extends PerfCommand {
+public final class DevicesCommand extends ClusterBenchmark {
     private static final int MAX_SIZE = 8 << 10;
 
     /** One connection in this many is open before the first memory measurement. */
     private static final int BASELINE_DIVISOR = 20;
 
-    @Mixin
-    private BrokerOptions cluster;
-
+    @Range(min = 2)
     @Option(names = "--connections", paramLabel = "N", description = "Connections; must be below ulimit -n.")
     private int connections = 10_000;
 
+    @Range(min = RecordValues.MIN_BYTES, max = MAX_SIZE)
     @Option(names = "--size", paramLabel = "BYTES", description = "Value size.")
     private int size = 100;
 
@@ -53,43 +50,22 @@ public final class DevicesCommand extends PerfCommand {
     @Option(names = "--replicas", paramLabel = "N", description = "Replication factor.")
     private int replicas = 1;
 
-    @Option(names = "--seconds", description = "Measurement time.")
-    private int seconds = 15;
-
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
-    private int warmUpSeconds = 30;
+    @Mixin
+    private Timing time = new Timing(30, 15);
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        require(connections >= 2, "--connections must be at least 2, but is " + connections);
-        require(
-                size >= RecordValues.MIN_BYTES && size <= MAX_SIZE,
-                "--size must be from " + RecordValues.MIN_BYTES + " to " + MAX_SIZE + ", but is " + size);
-        require(partitions >= 1 && replicas >= 1, "--partitions and --replicas must be at least 1");
-        require(seconds >= 1 && warmUpSeconds >= 0, "--seconds must be at least 1, and --warm-up at least 0");
-        Brokers brokers = cluster.brokers();
-        Optional<SslContext> tls = tls(brokers);
-        LoadTopics topics = new LoadTopics(
-                "perf-devices-" + Long.toString(System.nanoTime(), 36), partitions, partitions, replicas);
-        try (Admin admin = brokers.admin()) {
-            ResultLine line = cluster.line(spec.name(), admin)
-                    .put("client", "devices")
-                    .put("connections", connections)
-                    .put("tls", tls.isPresent())
-                    .put("size", size)
-                    .put("partitions", partitions)
-                    .put("replicas", replicas);
-            topics.create(admin);
-            try (Devices devices = new Devices(targets(admin, topics), tls)) {
-                measure(devices, line);
-                print(line);
-                return 0;
-            } catch (IOException e) {
-                log(e.getMessage());
-                return 1;
-            } finally {
-                topics.delete(admin);
-            }
+    protected void run() throws IOException, InterruptedException {
+        Optional<SslContext> tls = tls(cluster.brokers());
+        ResultLine line = line(spec.name())
+                .put("client", "devices")
+                .put("connections", connections)
+                .put("tls", tls.isPresent())
+                .put("size", size)
+                .put("partitions", partitions)
+                .put("replicas", replicas);
+        try (Devices devices = new Devices(targets(createReadyTopic(partitions, replicas)), tls)) {
+            measure(devices, line);
+            print(line);
         }
     }
 
@@ -106,11 +82,9 @@ public final class DevicesCommand extends PerfCommand {
         return tls;
     }
 
-    private List<Devices.Target> targets(Admin admin, LoadTopics topics) {
-        PartitionReadiness.await(cluster.brokers(), topics);
-        String topic = topics.topic(0);
+    private List<Devices.Target> targets(String topic) {
         byte[] value = new RecordValues(size).next(0, 0);
-        List<InetSocketAddress> leaders = AdminCalls.leaders(admin, topic);
+        List<InetSocketAddress> leaders = AdminCalls.leaders(admin(), topic);
         return IntStream.range(0, partitions)
                 .mapToObj(i -> new Devices.Target(leaders.get(i), DeviceRequests.produce(topic, i, value)))
                 .toList();
@@ -122,7 +96,7 @@ public final class DevicesCommand extends PerfCommand {
      */
     private void measure(Devices devices, ResultLine line) throws IOException, InterruptedException {
         int baseline = Math.max(1, connections / BASELINE_DIVISOR);
-        long halfWarmUp = (long) connections * warmUpSeconds / 2;
+        long halfWarmUp = (long) connections * time.warmUpSeconds / 2;
         log("warming up");
         devices.growTo(baseline);
         devices.send(halfWarmUp, connections);
@@ -136,7 +110,7 @@ public final class DevicesCommand extends PerfCommand {
         log("measuring");
         long faultsBefore = ProcessStats.pageFaults(cluster.pids());
         UsageWindow window = UsageWindow.start(cluster.pids());
-        LatencyRecorder latencies = devices.send((long) connections * seconds, connections);
+        LatencyRecorder latencies = devices.send((long) connections * time.seconds, connections);
         UsageWindow.Usage usage = window.stop();
         if (!cluster.pids().isEmpty()) {
             line.put("pageFaultsPerS", (ProcessStats.pageFaults(cluster.pids()) - faultsBefore) / usage.seconds());

@@ -5,7 +5,8 @@ import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.LocalCluster;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps;
+import io.braid.perf.nodes.Steps.StepFailed;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -29,7 +30,7 @@ final class CoordinatorFailover {
 
     void run(ResultLine line) throws StepFailed {
         int offsets = router.topics().partitions();
-        steps.run("choosing a group", 0, this::chooseGroup);
+        steps.run("choosing a group", this::chooseGroup);
         UsageWindow window = UsageWindow.start(cluster.pids());
         steps.run("committing offsets", offsets, () -> group.commitAll(new LatencyRecorder(), steps.progress()));
         UsageWindow.Usage usage = window.stop();
@@ -37,7 +38,7 @@ final class CoordinatorFailover {
                 .put("offsetsPerS", offsets / usage.seconds())
                 .put("cpuMicrosPerOffset", usage.brokerCpuSeconds() * 1e6 / offsets);
 
-        steps.run("killing the coordinator", 0, () -> {
+        steps.run("killing the coordinator", () -> {
             group.verifySample();
             int node = coordinator();
             long killedNs = System.nanoTime();

@@ -1,13 +1,14 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.NodeTimer;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Testbed;
 import io.braid.perf.wire.Filler;
 import io.braid.perf.wire.RecordPattern;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
         description = "Start a node, write to every partition of one topic, and verify all records after the write,"
                 + " a clean restart and kill -9. Prints one JSON line per step; exits with 1 if a record is"
                 + " corrupt or missing. BRAID_HEAP sets the node's heap size.")
-public final class FillCommand extends PerfCommand {
+public final class FillCommand extends Benchmark {
     private static final int NODE = 1;
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
@@ -41,9 +42,11 @@ public final class FillCommand extends PerfCommand {
     @Option(names = "--partitions", description = "Partitions of the topic.")
     private int partitions = 1_000_000;
 
+    @Range(min = 0)
     @Option(names = "--rounds", description = "Records per partition.")
     private int rounds = 1;
 
+    @Range(min = RecordPattern.MIN_VALUE_BYTES)
     @Option(names = "--record-bytes", description = "Value size.")
     private int recordBytes = 1024;
 
@@ -73,12 +76,10 @@ public final class FillCommand extends PerfCommand {
             description = "As a baseline, first write the same number of records to N partitions.")
     private Optional<Integer> few = Optional.empty();
 
-    private boolean wrong;
-
     @Override
-    public Integer call() throws Exception {
-        LocalCluster node = BraidNodes.cluster(new BraidNodes.Setup(BraidNodes.command(), data, 1, heap(), settings))
-                .killOnExit();
+    protected void run() throws Exception {
+        String heap = System.getenv().getOrDefault("BRAID_HEAP", "1g");
+        Testbed node = Testbed.braid(data, 1, heap, settings).keepData(true);
         Filler filler = filler(node, "many", partitions);
         try (node) {
             start(node, "start");
@@ -88,25 +89,20 @@ public final class FillCommand extends PerfCommand {
             }
             fill(node, filler, rounds, "fill");
             measure(node, heapEmpty);
-            check(node, filler.topics(), "check");
+            verify(node, filler.topics(), "check");
             if (!noRestarts) {
                 node.stop(NODE);
                 start(node, "restart-clean");
                 measure(node, heapEmpty);
-                check(node, filler.topics(), "check-after-restart");
+                verify(node, filler.topics(), "check-after-restart");
                 filler.fill(rounds, 1);
                 rounds++;
                 node.kill(NODE);
                 start(node, "restart-killed");
                 measure(node, heapEmpty);
-                check(node, filler.topics(), "check-after-kill");
+                verify(node, filler.topics(), "check-after-kill");
             }
         }
-        return wrong ? 1 : 0;
-    }
-
-    private static String heap() {
-        return Optional.ofNullable(System.getenv("BRAID_HEAP")).orElse("1g");
     }
 
     private Filler filler(LocalCluster node, String topic, int count) {
@@ -146,26 +142,26 @@ public final class FillCommand extends PerfCommand {
                 .put("diskBytes", LiveDirectory.bytes(node.data(NODE))));
     }
 
-    private void check(LocalCluster node, LoadTopics topics, String step) throws InterruptedException {
+    private void verify(LocalCluster node, LoadTopics topics, String step) throws InterruptedException {
         Ledger ledger = new Ledger(partitions);
         IntStream.range(0, rounds).forEach(round -> ledger.add(topics.range(0, partitions), 0));
         Router router = new Router(node.brokers(), topics, new Retries(RETRY_TIMEOUT));
         var reader = new FleetReader(router, ledger, new RecordPattern(recordBytes, null), Cleanup.of(Map.of()));
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         try (router) {
-            for (int from = 0; from < partitions; from += partitionsPerRequest) {
+            for (int from = 0; rounds > 0 && from < partitions; from += partitionsPerRequest) {
                 reader.verifyFromZero(topics.range(from, partitionsPerRequest));
             }
         } catch (KafkaException e) {
             log(e.getMessage());
-            wrong = true;
+            check(false);
         }
         print(line(step)
                 .put("good", reader.counted())
                 .put("wanted", ledger.records())
                 .put("ms", (long) timer.elapsedMs())
                 .put("nodeCpuMs", timer.cpuMs()));
-        wrong |= reader.counted() != ledger.records();
+        check(reader.counted() == ledger.records());
     }
 
     private static ResultLine line(String step) {

@@ -1,10 +1,12 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps;
+import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.wire.RecordPattern;
 import java.time.Duration;
 import java.util.List;
@@ -81,6 +83,19 @@ public final class Fleet implements AutoCloseable {
     /** Writes {@code rate} records per second to random partitions until the condition holds. */
     public void writeUntil(int rate, BooleanSupplier done, LatencyRecorder latencies) throws InterruptedException {
         new RandomLoad(writer, rate, 1).runUntil(done, latencies);
+    }
+
+    /** Like {@link #writeUntil}, while a task runs as a step. Returns the seconds taken. */
+    public double writeDuring(String step, int rate, Driver.Task task, LatencyRecorder latencies) throws StepFailed {
+        return steps.run(step, () -> {
+            Driver driver = new Driver().start(step, task);
+            try {
+                writeUntil(rate, driver::isDone, latencies);
+                driver.finish();
+            } finally {
+                driver.interrupt();
+            }
+        });
     }
 
     /** Reads all acknowledged records, and throws a {@link KafkaException} if one is missing or wrong. */

@@ -11,42 +11,25 @@ import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** Measures, restarts and replaces the local nodes of one run. Blocks. */
-final class FleetNodes {
+/**
+ * Measures, restarts and replaces the local nodes of one run. Blocks.
+ *
+ * @param kafkaHome empty for Braid
+ * @param limit the timeout of each wait for a node
+ */
+record FleetNodes(LocalCluster cluster, Optional<Path> kafkaHome, Duration limit) {
     private static final int SAMPLED_PARTITIONS = 2_000;
     private static final long POLL_MS = 500;
-
-    private final LocalCluster cluster;
-    private final Duration limit;
-
-    /** Null for Braid. */
-    private final KafkaNodes.Setup kafka;
-
-    private FleetNodes(LocalCluster cluster, KafkaNodes.Setup kafka, Duration limit) {
-        this.cluster = cluster;
-        this.kafka = kafka;
-        this.limit = limit;
-    }
-
-    /** @param limit the timeout of each wait for a node */
-    static FleetNodes of(BraidNodes.Setup setup, Duration limit) throws IOException {
-        return new FleetNodes(BraidNodes.cluster(setup), null, limit);
-    }
-
-    static FleetNodes of(KafkaNodes.Setup setup, Duration limit) throws IOException, InterruptedException {
-        return new FleetNodes(KafkaNodes.cluster(setup), setup, limit);
-    }
-
-    LocalCluster cluster() {
-        return cluster;
-    }
 
     /** Runs a full collection on each node in turn, and returns the largest live heap. */
     long heapAfterGcBytes() throws IOException, InterruptedException {
@@ -74,19 +57,15 @@ final class FleetNodes {
 
     /** Starts all nodes and waits until they are ready. */
     void startAll() throws IOException, InterruptedException {
-        for (int node = 1; node <= cluster.size(); node++) {
-            cluster.launch(node);
-        }
-        for (int node = 1; node <= cluster.size(); node++) {
-            cluster.requireReady(node, limit);
-        }
+        cluster.start(cluster.size(), limit);
     }
 
     /** Deletes the data of a stopped controller, and allows it to rejoin the quorum. */
     void replaceDisk(int node) throws Exception {
         Directories.remove(cluster.data(node));
-        if (kafka != null) {
-            KafkaNodes.format(kafka, node, List.of());
+        if (kafkaHome.isPresent()) {
+            var setup = new KafkaNodes.Setup(kafkaHome.get(), cluster.directory(), cluster.size(), "", Map.of());
+            KafkaNodes.format(setup, node, List.of());
             return;
         }
         String controller = cluster.controller(node == 1 ? 2 : 1);

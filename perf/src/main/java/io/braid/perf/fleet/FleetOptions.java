@@ -1,12 +1,13 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Range;
 import io.braid.perf.wire.RecordPattern;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -29,6 +30,7 @@ final class FleetOptions {
                     + " Apache Kafka).")
     private Optional<Integer> topics = Optional.empty();
 
+    @Range(min = 0)
     @Option(
             names = "--idle-topics",
             paramLabel = "N",
@@ -66,6 +68,7 @@ final class FleetOptions {
             description = "Measured duration of a load (default: 120; soak: 1800).")
     private Optional<Integer> seconds = Optional.empty();
 
+    @Range(min = 0)
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
@@ -78,6 +81,7 @@ final class FleetOptions {
             description = "Measured duration of idle, which first waits half as long.")
     int idleSeconds = 60;
 
+    @Range(min = RecordPattern.MIN_VALUE_BYTES, max = MAX_RECORD_BYTES)
     @Option(names = "--record-bytes", paramLabel = "N", description = "Value size.")
     int recordBytes = 100;
 
@@ -91,7 +95,7 @@ final class FleetOptions {
             names = "--config",
             paramLabel = "KEY=VALUE",
             description = "Topic configuration, which overrides the scenario's; repeatable. Ignored by topics.")
-    private Map<String, String> configs = new LinkedHashMap<>();
+    Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(
             names = "--limit",
@@ -99,29 +103,8 @@ final class FleetOptions {
             description = "Stop a scenario that makes no progress for this long.")
     private int limitSeconds = 300;
 
-    /** Describes the first invalid option. */
-    Optional<String> problem() {
-        Stream<Integer> counts = Stream.concat(
-                Stream.of(topics, replicas, producers, rate, seconds).flatMap(Optional::stream),
-                Stream.of(groups, idleSeconds, perRequest, limitSeconds));
-        if (counts.anyMatch(count -> count < 1) || warmUpSeconds < 0) {
-            return Optional.of("counts, rates and durations must be positive; only --warm-up may be 0");
-        }
-        if (idleTopics.orElse(0) < 0) {
-            return Optional.of("--idle-topics must not be negative");
-        }
-        if (recordBytes < RecordPattern.MIN_VALUE_BYTES || recordBytes > MAX_RECORD_BYTES) {
-            return Optional.of(
-                    "--record-bytes must be from " + RecordPattern.MIN_VALUE_BYTES + " to " + MAX_RECORD_BYTES);
-        }
-        if (!configs.getOrDefault("retention.ms", "0").matches("-1|\\d{1,18}")) {
-            return Optional.of("retention.ms must be -1 or a number of milliseconds");
-        }
-        return Optional.empty();
-    }
-
-    LoadTopics topics(Scenario first, String prefix, int partitions, boolean kafka) {
-        int widest = kafka ? KAFKA_PER_TOPIC : BRAID_PER_TOPIC;
+    LoadTopics topics(Scenario first, String prefix, int partitions, ClientKind system) {
+        int widest = system == ClientKind.KAFKA ? KAFKA_PER_TOPIC : BRAID_PER_TOPIC;
         int perTopic = topics.map(count -> (partitions - 1) / count + 1).orElse(Math.min(partitions, widest));
         return new LoadTopics(prefix, partitions, first == Scenario.TOPICS ? 1 : perTopic, replicas(first));
     }

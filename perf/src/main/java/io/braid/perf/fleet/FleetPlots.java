@@ -1,12 +1,12 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
+import io.braid.perf.measure.Sample;
 import io.braid.perf.plot.Plot;
 import io.braid.perf.plot.Plot.Axis;
 import io.braid.perf.plot.Plot.Line;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -19,12 +19,10 @@ import java.util.stream.Stream;
 final class FleetPlots {
     private static final List<String> LOADS = List.of("append", "retention", "compaction", "soak");
 
-    private final List<Map<String, Object>> lines;
+    private final List<ResultLine> lines;
 
-    FleetPlots(List<Map<String, Object>> lines) {
-        this.lines = lines.stream()
-                .filter(line -> "fleet".equals(line.get("workload")))
-                .toList();
+    FleetPlots(List<ResultLine> lines) {
+        this.lines = Results.where(lines, "workload", "fleet");
     }
 
     /** Returns the plots that have data. */
@@ -68,15 +66,10 @@ final class FleetPlots {
     }
 
     private String failure(String broker) {
-        return lines.stream()
-                .filter(line -> broker.equals(line.get("broker"))
-                        && line.containsKey("stopped")
-                        && "partitions".equals(line.get("filledBy")))
-                .map(line -> String.format(
-                        Locale.ROOT,
-                        " (did not reach %,d: %s)",
-                        ((Number) line.get("partitions")).longValue(),
-                        line.get("stopped").toString().split(":", 2)[0]))
+        return Results.where(lines, "broker", broker).stream()
+                .filter(line -> line.has("stopped") && line.string("filledBy").equals("partitions"))
+                .map(line -> " (did not reach " + Sample.number(line.number("partitions")) + ": "
+                        + line.string("stopped").split(":", 2)[0] + ")")
                 .findFirst()
                 .orElse("");
     }
@@ -86,42 +79,40 @@ final class FleetPlots {
     }
 
     private Stream<Plot.Series> series(String field, double scale, Predicate<Object> scenarios) {
-        record Key(String label, boolean kafka) {}
         boolean live = field.equals("liveBytes");
-        Map<Key, Map<Double, Double>> values = new LinkedHashMap<>();
-        List<String> labels = new ArrayList<>();
-        for (Map<String, Object> line : lines) {
-            boolean kafka = "kafka".equals(line.get("broker"));
-            if (scenarios.test(line.get("scenario"))
-                    && !line.containsKey("stopped")
-                    && !(live && kafka)
-                    && line.get(field) instanceof Number value
-                    && value.doubleValue() > 0) {
-                values.computeIfAbsent(new Key(label(line), kafka), key -> new TreeMap<>())
-                        .put(((Number) line.get("partitions")).doubleValue(), value.doubleValue() * scale);
-                if (!labels.contains(label(line))) {
-                    labels.add(label(line));
-                }
-            }
-        }
-        return values.entrySet().stream()
-                .map(entry -> new Plot.Series(
-                        (live ? "Live batches: " : entry.getKey().kafka() ? "Kafka: " : "Braid: ")
-                                + entry.getKey().label(),
-                        labels.indexOf(entry.getKey().label()),
-                        live ? Line.DOTTED : entry.getKey().kafka() ? Line.DASHED : Line.SOLID,
-                        entry.getValue().entrySet().stream()
-                                .map(point -> new Plot.Point(point.getKey(), point.getValue()))
-                                .toList()));
+        List<ResultLine> shown = lines.stream()
+                .filter(line -> scenarios.test(line.string("scenario")) && !line.has("stopped"))
+                .filter(line -> line.number(field) > 0 && !(live && isKafka(line)))
+                .toList();
+        List<String> labels = shown.stream().map(FleetPlots::label).distinct().toList();
+        return Results.group(shown, line -> List.of(label(line), isKafka(line))).values().stream()
+                .map(own -> {
+                    Map<Double, Plot.Point> points = new TreeMap<>();
+                    for (ResultLine line : own) {
+                        double partitions = line.number("partitions");
+                        points.put(partitions, new Plot.Point(partitions, line.number(field) * scale));
+                    }
+                    boolean kafka = isKafka(own.get(0));
+                    String label = label(own.get(0));
+                    return new Plot.Series(
+                            (live ? "Live batches: " : kafka ? "Kafka: " : "Braid: ") + label,
+                            labels.indexOf(label),
+                            live ? Line.DOTTED : kafka ? Line.DASHED : Line.SOLID,
+                            List.copyOf(points.values()));
+                });
     }
 
-    private static String label(Map<String, Object> line) {
-        Object scenario = line.get("scenario");
-        Object first = line.get("filledBy");
+    private static boolean isKafka(ResultLine line) {
+        return line.string("broker").equals("kafka");
+    }
+
+    private static String label(ResultLine line) {
+        String scenario = line.string("scenario");
+        String first = line.string("filledBy");
         return scenario
                 + (first.equals(scenario) || first.equals("partitions") ? "" : " after " + first)
-                + (line.getOrDefault("idleTopics", 0L).equals(0L) ? "" : ", with idle topics")
-                + (line.get("replicas").equals(1L) ? "" : ", " + line.get("replicas") + " replicas")
-                + (line.getOrDefault("heap", "1g").equals("1g") ? "" : ", " + line.get("heap") + " heap");
+                + (line.number("idleTopics") > 0 ? ", with idle topics" : "")
+                + (line.number("replicas") > 1 ? ", " + line.string("replicas") + " replicas" : "")
+                + (List.of("", "1g").contains(line.string("heap")) ? "" : ", " + line.string("heap") + " heap");
     }
 }

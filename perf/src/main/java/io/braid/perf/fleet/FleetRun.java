@@ -1,12 +1,14 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps;
+import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.wire.RecordPattern;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +30,7 @@ final class FleetRun implements AutoCloseable {
      *
      * @param nodes empty unless this tool started the nodes
      */
-    record Target(Brokers brokers, boolean kafka, Optional<FleetNodes> nodes) {}
+    record Target(Brokers brokers, ClientKind system, Optional<FleetNodes> nodes) {}
 
     private final Target target;
     private final Scenario first;
@@ -86,7 +88,7 @@ final class FleetRun implements AutoCloseable {
         if (first == Scenario.FAILOVER) {
             return;
         }
-        steps.run("obtaining producer ids", 0, () -> writer.initProducers(options.producers(first), retries));
+        steps.run("obtaining producer ids", () -> writer.initProducers(options.producers(first), retries));
         int rounds = first == Scenario.PRODUCERS ? options.producers(first) : 1;
         long records = (long) rounds * topics.partitions();
         UsageWindow window = UsageWindow.start(pids());
@@ -129,7 +131,7 @@ final class FleetRun implements AutoCloseable {
 
     private void measure(ResultLine line) throws StepFailed {
         if (target.nodes().isPresent()) {
-            steps.run("measuring disk and heap", 0, () -> measure(target.nodes().get(), line));
+            steps.run("measuring disk and heap", () -> measure(target.nodes().get(), line));
         }
     }
 
@@ -180,7 +182,7 @@ final class FleetRun implements AutoCloseable {
     }
 
     private double verifyReadGroup(String name) throws StepFailed {
-        return steps.run("reading committed offsets", 0, () -> new GroupOffsets(router, retries, name, partition -> 1)
+        return steps.run("reading committed offsets", () -> new GroupOffsets(router, retries, name, partition -> 1)
                 .verifySample());
     }
 
@@ -189,7 +191,7 @@ final class FleetRun implements AutoCloseable {
             readAsGroup(options.readGroup.get(), line);
             return;
         }
-        if (target.kafka()) {
+        if (target.system() == ClientKind.KAFKA) {
             verify(line, suspendRetention()); // Apache Kafka has no views.
             return;
         }
@@ -266,7 +268,7 @@ final class FleetRun implements AutoCloseable {
     /** Stops records from expiring while they are verified, and returns the time by which that applies. */
     private long suspendRetention() throws StepFailed {
         if (cleanup.expires()) {
-            steps.run("suspending retention", 0, () -> setRetentionMs(-1));
+            steps.run("suspending retention", () -> setRetentionMs(-1));
         }
         return System.currentTimeMillis() + PROPAGATION_MS;
     }
@@ -293,7 +295,7 @@ final class FleetRun implements AutoCloseable {
     /** Deletes the topics, and with them the committed offsets. */
     void deleteTopics() throws StepFailed {
         group.ifPresent(FleetGroup::close);
-        steps.run("deleting the topics", 0, () -> {
+        steps.run("deleting the topics", () -> {
             try (Admin admin = target.brokers().admin()) {
                 topics.delete(admin);
             }

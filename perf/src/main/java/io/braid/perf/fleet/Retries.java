@@ -84,9 +84,7 @@ final class Retries {
     /** Adds {@code retries} and {@code retryErrors}, and resets them. */
     void drainInto(ResultLine line) {
         line.put("retries", counts.values().stream().mapToLong(Long::longValue).sum())
-                .put(
-                        "retryErrors",
-                        counts.entrySet().stream().map(Object::toString).toList());
+                .putPairs("retryErrors", counts);
         counts.clear();
     }
 }

@@ -1,10 +1,12 @@
 package io.braid.perf.groups;
 
-import io.braid.perf.measure.CoordinatorCommand;
+import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,13 +16,14 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf groups commits}: measures offset commit throughput and latency. */
 @Command(
         name = "commits",
         description = "Commit offsets in many groups concurrently and report throughput and latency percentiles.")
-final class CommitsCommand extends CoordinatorCommand {
+final class CommitsCommand extends ClusterBenchmark {
 
     @Option(names = "--groups", description = "Concurrent groups.")
     private int groups = 20;
@@ -28,34 +31,26 @@ final class CommitsCommand extends CoordinatorCommand {
     @Option(names = "--partitions", description = "Offsets per commit.")
     private int partitions = 10;
 
+    @Range(min = 0)
     @Option(names = "--rate", description = "Total commits per second; 0 means unlimited.")
     private int rate;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
-    private int warmUpSeconds = 5;
-
-    @Option(names = "--seconds", description = "Measurement time.")
-    private int seconds = 20;
+    @Mixin
+    private Timing time = new Timing(5, 20);
 
     private final LatencyRecorder took = new LatencyRecorder();
     private final LongAdder failed = new LongAdder();
 
     @Override
-    public Integer call() throws Exception {
-        require(
-                groups >= 1 && partitions >= 1 && rate >= 0 && warmUpSeconds >= 0 && seconds >= 1,
-                "--groups, --partitions and --seconds must be positive; the rate and warm-up must not be negative");
-        return report(this::measure);
-    }
-
-    private boolean measure(ResultLine line) throws Exception {
-        createTopic(partitions);
-        UsageWindow window = UsageWindow.start(options.pids());
-        long countFromNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(warmUpSeconds);
+    protected void run() {
+        ResultLine line = line("groups-commits");
+        String topic = createTopic(partitions);
+        UsageWindow window = UsageWindow.start(cluster.pids());
+        long countFromNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(time.warmUpSeconds);
         Driver driver = new Driver();
         for (int i = 0; i < groups; i++) {
-            String group = run + "-" + i;
-            driver.start(group, () -> commit(group, countFromNs));
+            String group = topic + "-" + i;
+            driver.start(group, () -> commit(group, topic, countFromNs));
         }
         driver.finish();
         UsageWindow.Usage usage = window.stop();
@@ -63,22 +58,23 @@ final class CommitsCommand extends CoordinatorCommand {
         line.put("groups", groups)
                 .put("offsetsPerCommit", partitions)
                 .put("rate", rate)
-                .put("seconds", seconds)
+                .put("seconds", time.seconds)
                 .put("commits", commits)
-                .put("commitsPerS", (double) commits / seconds)
+                .put("commitsPerS", (double) commits / time.seconds)
                 .put("cpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds())
                 .put("failed", failed.sum());
         took.putInto(line, "");
-        return failed.sum() == 0 && commits > 0;
+        print(line);
+        check(failed.sum() == 0 && commits > 0);
     }
 
     /** Commits one group's offsets synchronously in a loop. Uses manual assignment, so that only commits are measured. */
-    private void commit(String group, long countFromNs) {
-        long endNs = countFromNs + TimeUnit.SECONDS.toNanos(seconds);
-        try (var consumer = options.brokers().consumer(Map.of("group.id", group, "enable.auto.commit", false))) {
+    private void commit(String group, String topic, long countFromNs) {
+        long endNs = countFromNs + TimeUnit.SECONDS.toNanos(time.seconds);
+        try (var consumer = cluster.brokers().consumer(Map.of("group.id", group, "enable.auto.commit", false))) {
             Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
             for (int partition = 0; partition < partitions; partition++) {
-                offsets.put(new TopicPartition(run, partition), new OffsetAndMetadata(0));
+                offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(0));
             }
             consumer.assign(offsets.keySet());
             FixedSchedule schedule = new FixedSchedule(System.nanoTime(), Math.max(1, rate));

@@ -1,6 +1,7 @@
 package io.braid.perf.groups;
 
-import io.braid.perf.measure.CoordinatorCommand;
+import io.braid.perf.measure.ClusterBenchmark;
+import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "rebalance",
         description = "Measure rebalance time when all members join, when one more joins, and when one leaves. Also"
                 + " reports broker CPU while the group is stable.")
-final class RebalanceCommand extends CoordinatorCommand {
+final class RebalanceCommand extends ClusterBenchmark {
     private static final long LIMIT_MS = 180_000;
 
     @Option(names = "--members", description = "Initial members.")
@@ -27,6 +27,7 @@ final class RebalanceCommand extends CoordinatorCommand {
     @Option(names = "--partitions", description = "Partitions of the subscribed topic.")
     private int partitions = 1_000;
 
+    @OneOf({"consumer", "classic"})
     @Option(names = "--protocol", paramLabel = "consumer|classic", description = "Group protocol; consumer is KIP-848.")
     private String protocol = "consumer";
 
@@ -35,26 +36,20 @@ final class RebalanceCommand extends CoordinatorCommand {
 
     private final List<MeasuredMember> group = new ArrayList<>();
     private AssignmentTracker shares;
+    private String topic;
 
     @Override
-    public Integer call() throws Exception {
-        require(
-                members >= 1 && partitions > members && seconds >= 1,
-                "--members and --seconds must be at least 1, and --partitions must exceed --members");
-        require(Stream.of("consumer", "classic").anyMatch(protocol::equals), "--protocol must be consumer or classic");
-        return report(this::measure);
-    }
-
-    private boolean measure(ResultLine line) throws Exception {
-        line.put("members", members).put("partitions", partitions).put("protocol", protocol);
-        createTopic(partitions);
+    protected void run() throws Exception {
+        require(partitions > members, "--partitions must exceed --members");
+        ResultLine line = line("groups-rebalance")
+                .put("members", members)
+                .put("partitions", partitions)
+                .put("protocol", protocol);
+        topic = createTopic(partitions);
         shares = new AssignmentTracker(partitions);
-        try {
-            rebalance(line);
-            return true;
-        } finally {
-            group.forEach(MeasuredMember::leave);
-        }
+        defer(() -> group.forEach(MeasuredMember::leave));
+        rebalance(line);
+        print(line);
     }
 
     private void rebalance(ResultLine line) throws InterruptedException, IOException {
@@ -64,7 +59,7 @@ final class RebalanceCommand extends CoordinatorCommand {
         }
         line.put("joinMs", settled(startedNs, "all members to join"));
 
-        UsageWindow window = UsageWindow.start(options.pids());
+        UsageWindow window = UsageWindow.start(cluster.pids());
         double before = heartbeats();
         TimeUnit.SECONDS.sleep(seconds);
         UsageWindow.Usage usage = window.stop();
@@ -81,9 +76,9 @@ final class RebalanceCommand extends CoordinatorCommand {
     }
 
     private void join(int member) {
-        Map<String, Object> settings = new HashMap<>(Map.of("group.id", run, "group.protocol", protocol));
+        Map<String, Object> settings = new HashMap<>(Map.of("group.id", topic, "group.protocol", protocol));
         settings.putAll(Map.of("enable.auto.commit", false, "auto.offset.reset", "earliest"));
-        group.add(new MeasuredMember(member, options.brokers().consumer(settings), run, shares));
+        group.add(new MeasuredMember(member, cluster.brokers().consumer(settings), topic, shares));
     }
 
     private double settled(long startedNs, String description) throws InterruptedException, IOException {

@@ -1,16 +1,18 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.Backlog;
+import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PageCache;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +30,7 @@ import picocli.CommandLine.Option;
                     + " (besideP99Ms, ...)."
         })
 public final class CatchUpCommand extends InterferenceCommand {
+    private static final String GOOD = "good";
 
     @Option(names = "--gb", defaultValue = "2", description = "Data to read, in 10^9 bytes; may be fractional.")
     private double gb;
@@ -39,43 +42,45 @@ public final class CatchUpCommand extends InterferenceCommand {
             description = "Directory that contains the brokers' data.")
     private Path data;
 
-    private boolean good;
+    private long records;
 
     @Override
     void validate() {
-        super.validate();
-        require(gb * GB >= load.size(), "--gb must be at least one record");
+        records = records(gb);
         require(Files.isDirectory(data), "--data " + data + " is not a directory");
     }
 
     @Override
-    boolean measure(ResultLine line) throws IOException, InterruptedException {
-        long records = (long) (gb * GB / load.size());
+    void measure(ResultLine line) throws IOException, InterruptedException {
         LoadTopics old = create(topics.partitions());
-        try {
-            Backlog.fill(
-                    ProducerSettings.of(load.brokers()), old, load.size(), records, sent -> progress("fill", sent));
-            log("evicting files from the page cache");
-            PageCache.evict(data);
-            List<String> arguments = ReadBacklogCommand.options(load, old, records);
-            compare(line, ReadBacklogCommand.NAME, arguments, reader -> read(reader, records, line));
-            return good;
-        } finally {
-            delete(old);
+        Backlog.fill(ProducerSettings.of(cluster.brokers()), old, size, records, this::log);
+        log("evicting files from the page cache");
+        PageCache.evict(data);
+        compare(line, old, reader -> read(reader, line));
+    }
+    /** Reads the topics on request, and responds with {@link #GOOD} or the verification error. */
+    @Override
+    void runInBackground() throws Exception {
+        try (LoadConsumer consumer = consumer(Map.of())) {
+            consumer.endOffsets(topics.all());
+            ClientProcess.serve(() -> {
+                String problem = new VerifyingReader(consumer).readAll(topics, records(gb));
+                return problem.isEmpty() ? GOOD : problem;
+            });
         }
     }
 
-    private SendLatencies read(ClientProcess reader, long records, ResultLine line) throws IOException {
+    private SendLatencies read(ClientProcess reader, ResultLine line) throws IOException {
         log("with a consumer reading from disk");
-        long missedBefore = PageCache.missedBytes(load.pids());
-        UsageWindow window = UsageWindow.start(load.pids());
+        long missedBefore = PageCache.missedBytes(cluster.pids());
+        UsageWindow window = UsageWindow.start(cluster.pids());
         CompletableFuture<String> read = reader.requestLine();
         SendLatencies beside = sendUntil(read::isDone);
         UsageWindow.Usage usage = window.stop();
         putThroughput(line, records, usage.seconds());
         String outcome = read.join().isEmpty() ? "the consumer process exited" : read.join();
-        good = putProblem(line, outcome.equals(ReadBacklogCommand.GOOD) ? "" : outcome);
-        line.put("diskMb", (PageCache.missedBytes(load.pids()) - missedBefore) / MB)
+        putProblem(line, outcome.equals(GOOD) ? "" : outcome);
+        line.put("diskMb", (PageCache.missedBytes(cluster.pids()) - missedBefore) / MB)
                 .put("cpuSecondsPerGb", usage.brokerCpuSeconds() / gb);
         return beside;
     }

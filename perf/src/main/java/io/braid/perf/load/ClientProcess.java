@@ -1,16 +1,15 @@
 package io.braid.perf.load;
 
-import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Commands;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,26 +45,13 @@ final class ClientProcess implements AutoCloseable {
     /**
      * Starts the process and waits until it is ready.
      *
-     * @param command the {@code braid perf} subcommand
+     * @param arguments the arguments of {@code braid perf}
      * @throws IOException if the process fails to start
      */
-    static ClientProcess start(Brokers brokers, String command, List<String> options) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
-                "sh",
-                "-c",
-                IN_BACKGROUND,
-                command,
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx1g",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.braid.perf.Main",
-                command,
-                "--bootstrap",
-                brokers.bootstrap(),
-                "--command-config",
-                brokers.properties().file()));
-        line.addAll(options);
+    static ClientProcess start(List<String> arguments) throws IOException {
+        List<String> line = new ArrayList<>(List.of("sh", "-c", IN_BACKGROUND, "background", Commands.JAVA, "-Xmx1g"));
+        line.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.braid.perf.Main"));
+        line.addAll(arguments);
         Process process = new ProcessBuilder(line)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -101,16 +87,11 @@ final class ClientProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** Signals readiness. Called in the child process. */
-    static void ready(PrintWriter out) {
-        out.println(READY);
-        out.flush();
-    }
-
-    /**
-     * Waits for the next request, and returns false once the parent has closed the pipe. Called in the child process.
-     */
-    static boolean awaitRequest() throws IOException {
-        return System.in.read() >= 0;
+    /** Signals readiness, and responds to each request until the parent closes the pipe. Called in the child process. */
+    static void serve(Callable<?> response) throws Exception {
+        System.out.println(READY);
+        while (System.in.read() >= 0) {
+            System.out.println(response.call());
+        }
     }
 }

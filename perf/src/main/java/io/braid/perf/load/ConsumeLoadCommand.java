@@ -6,8 +6,6 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,20 +18,16 @@ import picocli.CommandLine.Option;
                     + " times with a JSON line each.",
             "Verifies that every record arrives once and in partition order. Ignores --seconds and --rate."
         })
-public final class ConsumeLoadCommand extends LoadCommand {
+public final class ConsumeLoadCommand extends ReadingCommand {
 
     @Option(names = "--gb", defaultValue = "1", description = "Data to read, in 10^9 bytes; may be fractional.")
     private double gb;
 
-    @Option(
-            names = "--consumer",
-            paramLabel = "KEY=VALUE",
-            description = "kafka-clients consumer configuration; repeatable.")
-    private Map<String, String> consumerSettings = new LinkedHashMap<>();
+    private long records;
 
     @Override
     void validate() {
-        require(gb * GB >= load.size(), "--gb must be at least one record");
+        records = records(gb);
     }
 
     /** Returns 1, because {@link #measure} runs all repetitions on the same topics. */
@@ -43,30 +37,26 @@ public final class ConsumeLoadCommand extends LoadCommand {
     }
 
     @Override
-    boolean measure(ResultLine line) throws IOException {
-        long records = (long) (gb * GB / load.size());
-        Backlog.fill(options.settings(load), topics, load.size(), records, sent -> progress("fill", sent));
-        boolean good = true;
-        for (int rep = load.warmUpSeconds() == 0 ? 1 : 0; rep <= load.reps(); rep++) {
-            good &= read(rep, records);
+    void measure(ResultLine line) throws IOException {
+        Backlog.fill(settings(), topics, size, records, this::log);
+        for (int rep = time.warmUpSeconds == 0 ? 1 : 0; rep <= reps; rep++) {
+            read(rep);
         }
-        return good;
     }
 
     /** Repetition 0 is the warm-up. */
-    private boolean read(int rep, long records) throws IOException {
-        UsageWindow window = UsageWindow.start(load.pids());
+    private void read(int rep) throws IOException {
+        UsageWindow window = UsageWindow.start(cluster.pids());
         try (LoadConsumer consumer = consumer(consumerSettings)) {
             VerifyingReader reader = new VerifyingReader(consumer);
             progress(rep == 0 ? "warm-up" : "measured", reader::received).during(() -> reader.readAll(topics, records));
             UsageWindow.Usage usage = window.stop();
-            ResultLine line = line(rep);
+            ResultLine line = line(topics.partitions(), rep);
             putResults(line, reader.received(), usage);
-            boolean good = putProblem(line, reader.problem(records));
+            putProblem(line, reader.problem(records));
             if (rep > 0) {
                 print(line);
             }
-            return good;
         }
     }
 }

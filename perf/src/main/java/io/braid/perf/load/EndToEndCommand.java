@@ -6,6 +6,7 @@ import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ReceivedSequences;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
@@ -14,9 +15,7 @@ import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.measure.VerifyingReader;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Semaphore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,16 +34,11 @@ import picocli.CommandLine.Option;
                     + " acknowledgment (ackP50Ms, ...) and the send delay (lateP50Ms, ...). Verifies that every"
                     + " record arrives once and in partition order."
         })
-public final class EndToEndCommand extends LoadCommand {
+public final class EndToEndCommand extends ReadingCommand {
     /** Each consumer needs a thread. */
     private static final int MAX_CONSUMERS = 1_000;
 
-    @Option(
-            names = "--consumer",
-            paramLabel = "KEY=VALUE",
-            description = "kafka-clients consumer configuration; repeatable.")
-    private Map<String, String> consumerSettings = new LinkedHashMap<>();
-
+    @Range(max = MAX_CONSUMERS)
     @Option(
             names = "--consumers",
             paramLabel = "N",
@@ -56,19 +50,18 @@ public final class EndToEndCommand extends LoadCommand {
 
     @Override
     void validate() {
-        load.setDefaultRate(DEFAULT_RATE);
-        require(consumers >= 1 && consumers <= MAX_CONSUMERS, "--consumers must be between 1 and " + MAX_CONSUMERS);
+        rate = rate == 0 ? DEFAULT_RATE : rate;
     }
 
     @Override
-    boolean measure(ResultLine line) throws IOException {
-        long warmUp = (long) load.rate() * load.warmUpSeconds();
-        long records = (long) load.rate() * load.seconds();
+    void measure(ResultLine line) throws IOException {
+        long warmUp = (long) rate * time.warmUpSeconds;
+        long records = (long) rate * time.seconds;
         LatencyRecorder toConsumer = new LatencyRecorder();
         SendLatencies times = new SendLatencies();
         List<VerifyingReader> readers = new ArrayList<>();
         Driver driver = new Driver();
-        try (LoadProducer producer = producer()) {
+        try (LoadProducer producer = producer(settings())) {
             for (int i = 0; i < consumers; i++) {
                 readers.add(startReader(driver, warmUp + records, (topic, partition, offset, value) -> {
                     if (RecordValues.sequence(value) >= warmUp) {
@@ -77,10 +70,10 @@ public final class EndToEndCommand extends LoadCommand {
                 }));
             }
             Feed feed = feed(producer);
-            FixedSchedule schedule = new FixedSchedule(System.nanoTime(), load.rate());
+            FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
             progress("warm-up", readers.get(0)::received)
                     .during(() -> feed.onSchedule(schedule, 0, warmUp, new SendLatencies()));
-            UsageWindow window = UsageWindow.start(load.pids());
+            UsageWindow window = UsageWindow.start(cluster.pids());
             progress("measured", readers.get(0)::received).during(() -> {
                 feed.onSchedule(schedule, warmUp, records, times);
                 producer.flush();
@@ -97,12 +90,11 @@ public final class EndToEndCommand extends LoadCommand {
                 .findFirst()
                 .orElse("");
         failures.putInto(line);
-        boolean good = putProblem(line, problem);
+        putProblem(line, problem);
         toConsumer.putInto(line.put("latencyFrom", "due"), "");
         times.acknowledged().putInto(line, "ack");
         times.late().putInto(line, "late");
         print(line);
-        return good;
     }
 
     /** Starts a consumer once it has read a readiness probe record, which shows that it is connected. */

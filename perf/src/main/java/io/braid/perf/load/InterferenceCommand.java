@@ -3,12 +3,15 @@ package io.braid.perf.load;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendLatencies;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import picocli.CommandLine.Option;
 
 /** Compares the latency of a producer at a fixed rate alone and alongside the clients of another process. */
 abstract class InterferenceCommand extends LoadCommand {
@@ -21,20 +24,37 @@ abstract class InterferenceCommand extends LoadCommand {
 
     private Feed feed;
 
+    @Option(names = "--background-topics", hidden = true)
+    private String backgroundTopics;
+
+    @Option(names = "--background-partitions", hidden = true)
+    private int backgroundPartitions;
+    /** Runs in the other process, on existing {@link #topics}, and calls {@link ClientProcess#serve}. */
+    abstract void runInBackground() throws Exception;
+
     @Override
-    void validate() {
-        load.setDefaultRate(DEFAULT_RATE);
+    protected final void run() throws Exception {
+        rate = rate == 0 ? DEFAULT_RATE : rate;
+        if (backgroundTopics == null) {
+            super.run();
+        } else {
+            topics = layout(backgroundTopics, backgroundPartitions);
+            runInBackground();
+        }
     }
 
-    /** Runs both phases and prints the line. The other process runs a hidden subcommand. */
-    final void compare(ResultLine line, String command, List<String> arguments, Interference interference)
-            throws IOException {
-        try (ClientProcess other = ClientProcess.start(load.brokers(), command, arguments);
-                LoadProducer producer = producer()) {
+    /** Runs both phases and prints the line. The other process runs the same command line, on the given topics. */
+    final void compare(ResultLine line, LoadTopics others, Interference interference) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(spec.root().commandLine().getParseResult().expandedArgs());
+        arguments.add(1, "--background-topics=" + others.prefix());
+        arguments.add(1, "--background-partitions=" + others.partitions());
+        try (ClientProcess other = ClientProcess.start(arguments);
+                LoadProducer producer = producer(settings())) {
             feed = feed(producer);
             log("alone");
-            sendFor(load.warmUpSeconds());
-            SendLatencies alone = sendFor(load.seconds());
+            sendFor(time.warmUpSeconds);
+            SendLatencies alone = sendFor(time.seconds);
             SendLatencies beside = interference.run(other);
             producer.flush();
             alone.acknowledged().putInto(line, "alone");
@@ -56,8 +76,8 @@ abstract class InterferenceCommand extends LoadCommand {
     /** Sends at least a few records, and continues until the condition holds. */
     final SendLatencies sendUntil(BooleanSupplier over) {
         SendLatencies times = new SendLatencies();
-        FixedSchedule schedule = new FixedSchedule(System.nanoTime(), load.rate());
-        int perCheck = Math.max(1, load.rate() / CHECKS_PER_SECOND);
+        FixedSchedule schedule = new FixedSchedule(System.nanoTime(), rate);
+        int perCheck = Math.max(1, rate / CHECKS_PER_SECOND);
         long next = 0;
         do {
             feed.onSchedule(schedule, next, perCheck, times);

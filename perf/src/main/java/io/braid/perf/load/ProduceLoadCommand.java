@@ -17,11 +17,10 @@ import picocli.CommandLine.Command;
 public final class ProduceLoadCommand extends LoadCommand {
 
     @Override
-    boolean measure(ResultLine line) throws IOException {
-        try (LoadProducer producer = producer()) {
+    void measure(ResultLine line) throws IOException {
+        try (LoadProducer producer = producer(settings())) {
             produce(producer, feed(producer), true, line);
             print(line);
-            return true;
         }
     }
 }

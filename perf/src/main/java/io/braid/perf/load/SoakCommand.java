@@ -7,11 +7,10 @@ import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.measure.VerifyingReader;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,7 +24,7 @@ import picocli.CommandLine.Option;
             "Prints one JSON line with the samples and their trends (median slope, ignoring the first"
                     + " third). Exits with 1 if growth exceeds a limit, or if a record fails to send or verify."
         })
-public final class SoakCommand extends LoadCommand {
+public final class SoakCommand extends ReadingCommand {
     private static final double MIB = 1 << 20;
 
     @Option(names = "--minutes", defaultValue = "10", description = "Duration; may be fractional.")
@@ -34,6 +33,7 @@ public final class SoakCommand extends LoadCommand {
     @Option(names = "--gb", defaultValue = "1", description = "Data per round, in 10^9 bytes.")
     private double gb;
 
+    @Range(min = 0)
     @Option(
             names = "--max-heap-growth",
             paramLabel = "MIB",
@@ -41,6 +41,7 @@ public final class SoakCommand extends LoadCommand {
             description = "Allowed growth of the heap after GC.")
     private double heapMib;
 
+    @Range(min = 0)
     @Option(
             names = "--max-direct-growth",
             paramLabel = "MIB",
@@ -48,6 +49,7 @@ public final class SoakCommand extends LoadCommand {
             description = "Allowed growth of direct memory.")
     private double directMib;
 
+    @Range(min = 0)
     @Option(
             names = "--max-rss-growth",
             paramLabel = "MIB",
@@ -55,6 +57,7 @@ public final class SoakCommand extends LoadCommand {
             description = "Allowed growth of resident memory, including the JVM's.")
     private double rssMib;
 
+    @Range(min = 0)
     @Option(
             names = "--max-thread-growth",
             paramLabel = "N",
@@ -62,40 +65,34 @@ public final class SoakCommand extends LoadCommand {
             description = "Allowed growth of the thread count.")
     private double threads;
 
-    @Option(
-            names = "--consumer",
-            paramLabel = "KEY=VALUE",
-            description = "kafka-clients consumer configuration; repeatable.")
-    private Map<String, String> consumerSettings = new LinkedHashMap<>();
+    private long perRound;
+    private String problem;
 
     @Override
     void validate() {
-
-        require(
-                minutes > 0 && gb * GB >= load.size() && load.rate() <= 0,
-                "--minutes must be positive, --gb must be at least one record, and --rate is not supported");
+        require(rate == 0, "--rate is not supported");
+        perRound = records(gb);
     }
 
     @Override
-    boolean measure(ResultLine line) throws Exception {
+    void measure(ResultLine line) throws Exception {
         Bounds bounds = new Bounds(heapMib * MIB, directMib * MIB, rssMib * MIB, threads);
         SoakSamples samples = new SoakSamples();
-        UsageWindow window = UsageWindow.start(load.pids());
+        UsageWindow window = UsageWindow.start(cluster.pids());
         long startedNs = System.nanoTime();
-        long perRound = (long) (gb * GB / load.size());
-        String problem = "";
+        problem = "";
         long records = 0;
 
-        try (LoadProducer producer = producer();
+        try (LoadProducer producer = producer(settings());
                 LoadConsumer consumer = consumer(consumerSettings)) {
             for (int round = 0; problem.isEmpty() && secondsSince(startedNs) < minutes * 60; round++) {
-                LoadTopics current = round == 0 ? topics : create(topics.partitions());
-                problem = runRound(Feed.even(producer, current, load.size(), failures), consumer, current, perRound);
+                boolean first = round == 0;
+                scoped(() -> {
+                    LoadTopics current = first ? topics : create(topics.partitions());
+                    problem = runRound(Feed.even(producer, current, size, failures), consumer, current, perRound);
+                    samples.add(secondsSince(startedNs), ClientMemory.afterGc());
+                });
                 records += perRound;
-                samples.add(secondsSince(startedNs), ClientMemory.afterGc());
-                if (round > 0) {
-                    delete(current);
-                }
             }
         }
         UsageWindow.Usage usage = window.stop();
@@ -104,10 +101,9 @@ public final class SoakCommand extends LoadCommand {
         }
         putResults(line, records, usage);
         failures.putInto(line);
-        boolean good = putProblem(line.put("problem", problem), problem);
+        putProblem(line.put("problem", problem), problem);
         samples.putInto(line);
         print(line);
-        return good;
     }
 
     private static double secondsSince(long startedNs) {

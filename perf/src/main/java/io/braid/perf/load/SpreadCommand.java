@@ -22,19 +22,17 @@ public final class SpreadCommand extends LoadCommand {
     private static final long SEED = 3;
 
     @Override
-    boolean measure(ResultLine line) throws IOException {
+    void measure(ResultLine line) throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
-        try (LoadProducer producer = producer();
+        try (LoadProducer producer = producer(settings());
                 MemoryPeak peak = new MemoryPeak(producer::bufferedBytes)) {
-            Feed feed = new Feed(producer, topics, load.size(), () -> random.nextInt(topics.partitions()), failures);
+            Feed feed = new Feed(producer, topics, size, () -> random.nextInt(topics.partitions()), failures);
             long learnedNs = System.nanoTime();
             feed.fetchMetadata();
             line.put("learnTopicsSeconds", (System.nanoTime() - learnedNs) / 1e9);
             produce(producer, feed, false, line); // The buffer stays in its steady state.
-            boolean within = peak.bufferedBytes() <= options.bufferBytes();
-            peak.putInto(line.put("withinBuffer", within));
+            peak.putInto(line.put("withinBuffer", check(peak.bufferedBytes() <= options.bufferBytes)));
             print(line);
-            return within;
         }
     }
 }

@@ -1,12 +1,11 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.BrokerOptions;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Wait;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -25,7 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures the time from a write at the source until a consumer of the standby reads the record. */
@@ -33,12 +30,9 @@ import picocli.CommandLine.Option;
         name = "standby",
         description = "Measure the lag of a standby cluster with many topics, of which few are active. Create a mirror"
                 + " link for the prefix first.")
-public final class StandbyCommand extends PerfCommand {
+public final class StandbyCommand extends ClusterBenchmark {
     private static final int TOPICS_PER_REQUEST = 5_000;
     private static final long WARM_UP = Long.MIN_VALUE;
-
-    @Mixin
-    private BrokerOptions source = new BrokerOptions();
 
     @Option(
             names = "--standby",
@@ -66,20 +60,18 @@ public final class StandbyCommand extends PerfCommand {
     private int timeoutS = 900;
 
     @Override
-    public Integer call() {
-        require(active > 0 && topics >= active, "--active must be between 1 and --topics");
-        require(rate > 0 && seconds > 0 && timeoutS > 0, "--rate, --seconds and --timeout must be positive");
+    protected void run() {
+        require(topics >= active, "--active must not exceed --topics");
         List<TopicPartition> partitions = IntStream.range(0, active)
                 .mapToObj(i -> new TopicPartition(name((int) (topics - 1 - (long) i * topics / active)), 0))
                 .toList();
         Map<String, Object> reading = Brokers.at(standby).forKafka();
         reading.putAll(Map.of("allow.auto.create.topics", false, "auto.offset.reset", "earliest"));
-        try (Admin admin = source.brokers().admin();
-                var producer =
-                        new KafkaProducer<>(source.brokers().forKafka(), new LongSerializer(), new LongSerializer());
+        try (var producer =
+                        new KafkaProducer<>(cluster.brokers().forKafka(), new LongSerializer(), new LongSerializer());
                 var consumer = new KafkaConsumer<>(reading, new LongDeserializer(), new LongDeserializer())) {
             long startNs = System.nanoTime();
-            AdminCalls.createMissing(admin, topics, TOPICS_PER_REQUEST, this::name);
+            AdminCalls.createMissing(admin(), topics, TOPICS_PER_REQUEST, this::name);
             log("waiting for the standby to copy the topics");
             String last = name(topics - 1);
             if (!Wait.until(Duration.ofSeconds(timeoutS), 200, () -> !consumer.partitionsFor(last)
@@ -99,14 +91,13 @@ public final class StandbyCommand extends PerfCommand {
             Driver writer = new Driver().start("perf-writer", () -> write(producer, partitions, run, records));
             LatencyRecorder lags = read(consumer, run, records, (long) seconds + timeoutS);
             writer.finish();
-            ResultLine line = source.line("standby", admin)
+            ResultLine line = line("standby")
                     .put("topics", topics)
                     .put("active", active)
                     .put("records", lags.count())
                     .put("setup_s", (readyNs - startNs) / 1e9);
             lags.putInto(line, "");
             print(line);
-            return 0;
         }
     }
 

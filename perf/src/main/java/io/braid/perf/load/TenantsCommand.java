@@ -1,13 +1,18 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.Feed;
+import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import picocli.CommandLine.Command;
@@ -29,36 +34,45 @@ public final class TenantsCommand extends InterferenceCommand {
     private long quota = 5_000_000;
 
     @Override
-    void validate() {
-        super.validate();
-        require(quota >= 1, "--quota must be at least 1");
+    void measure(ResultLine line) throws IOException {
+        LoadTopics others = create(topics.partitions());
+        limit(clientId(others), (double) quota);
+        defer(() -> limit(clientId(others), null));
+        compare(line, others, other -> {
+            log("alongside the throttled producer");
+            acknowledged(other);
+            sendFor(time.warmUpSeconds);
+            long before = acknowledged(other);
+            UsageWindow window = UsageWindow.start(cluster.pids());
+            SendLatencies beside = sendFor(time.seconds);
+            UsageWindow.Usage usage = window.stop();
+            long written = acknowledged(other) - before;
+            line.put("quota", quota)
+                    .put("boundedMbPerS", written * (double) size / MB / usage.seconds())
+                    .put("cpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds());
+            return beside;
+        });
     }
 
+    /** Produces at full speed from the first request, and responds with the number of acknowledged records. */
     @Override
-    boolean measure(ResultLine line) throws IOException {
-        String bounded = "braid-perf-bounded-" + Long.toString(System.nanoTime(), 36);
-        LoadTopics others = create(topics.partitions());
-        limit(bounded, (double) quota);
-        try {
-            compare(line, FloodCommand.NAME, FloodCommand.options(load, options, others, bounded), other -> {
-                log("alongside the throttled producer");
-                acknowledged(other);
-                sendFor(load.warmUpSeconds());
-                long before = acknowledged(other);
-                UsageWindow window = UsageWindow.start(load.pids());
-                SendLatencies beside = sendFor(load.seconds());
-                UsageWindow.Usage usage = window.stop();
-                long written = acknowledged(other) - before;
-                line.put("quota", quota)
-                        .put("boundedMbPerS", written * (double) load.size() / MB / usage.seconds())
-                        .put("cpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds());
-                return beside;
-            });
-            return true;
-        } finally {
-            limit(bounded, null);
-            delete(others);
-        }
+    void runInBackground() throws Exception {
+        LoadProducer producer = producer(settings().with("client.id", clientId(topics)));
+        Feed feed = feed(producer);
+        SendLatencies times = new SendLatencies();
+        Driver flood = new Driver();
+        ClientProcess.serve(() -> {
+            flood.throwIfFailed();
+            if (flood.isDone()) {
+                flood.start("perf-flood", () -> feed.fullSpeed(TimeUnit.HOURS.toNanos(1), times));
+            }
+            return times.acknowledged().count() * Feed.SAMPLED;
+        });
+        producer.close(Duration.ZERO);
+    }
+
+    private static String clientId(LoadTopics throttled) {
+        return "braid-perf-bounded-" + throttled.prefix();
     }
 
     /** Returns the number of records acknowledged to the throttled producer. The first call starts it. */
@@ -75,6 +89,6 @@ public final class TenantsCommand extends InterferenceCommand {
         var change = new ClientQuotaAlteration(
                 new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, clientId)),
                 List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytes)));
-        AdminCalls.get(admin.alterClientQuotas(List.of(change)).all());
+        AdminCalls.get(admin().alterClientQuotas(List.of(change)).all());
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.perf.measure;
 
-import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
 
 /** Writes the records that a consumer workload reads. Stateless; blocks. */
 public final class Backlog {
@@ -11,19 +10,15 @@ public final class Backlog {
      * Writes the records with kafka-clients, so that every consumer library reads the same batches.
      *
      * @param size the value size in bytes
-     * @param progress reports the number of records sent
+     * @param log receives the progress
      */
     public static void fill(
-            ProducerSettings settings,
-            LoadTopics topics,
-            int size,
-            long records,
-            Function<LongSupplier, ProgressLines> progress) {
+            ProducerSettings settings, LoadTopics topics, int size, long records, Consumer<String> log) {
         SendFailures failures = new SendFailures();
         try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
             Feed feed = Feed.even(producer, topics, size, failures);
             feed.fetchMetadata();
-            progress.apply(feed::sent).during(() -> {
+            new ProgressLines(log, "writing", feed::sent, size).during(() -> {
                 feed.send(records);
                 producer.flush();
             });

@@ -26,15 +26,14 @@ final class BraidLoadConsumer implements LoadConsumer {
     }
 
     /** Creates a consumer; throws IllegalArgumentException for unsupported settings. */
-    static BraidLoadConsumer of(ConsumerSettings settings) {
-        if (!settings.kafkaSettings().isEmpty()) {
+    static BraidLoadConsumer of(Brokers brokers, Map<String, String> kafkaSettings) {
+        if (!kafkaSettings.isEmpty()) {
             throw new IllegalArgumentException("Braid's consumer does not accept kafka-clients settings");
         }
-        return new BraidLoadConsumer(
-                Consumer.builder(settings.brokers().bootstrap(), Deserializer.bytes(), Deserializer.bytes())
-                        .client(client -> settings.brokers().applyTo(client.clientId(settings.clientId())))
-                        .offsetReset(OffsetReset.earliest())
-                        .build());
+        return new BraidLoadConsumer(Consumer.builder(brokers.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
+                .client(client -> brokers.applyTo(client.clientId("braid-perf")))
+                .offsetReset(OffsetReset.earliest())
+                .build());
     }
 
     @Override

@@ -19,24 +19,21 @@ final class BraidLoadProducer implements LoadProducer {
         this.producer = producer;
     }
 
-    /** Creates a producer; throws IllegalArgumentException for unsupported settings. */
+    /** Creates a producer; throws IllegalArgumentException for invalid settings. */
     static BraidLoadProducer of(ProducerSettings settings) {
-        if (!settings.acks().equals("all") && !settings.acks().equals("-1")) {
-            throw new IllegalArgumentException("Braid's producer supports only acks=all");
-        }
-        if (!settings.kafkaSettings().isEmpty()) {
-            throw new IllegalArgumentException("Braid's producer does not accept kafka-clients settings");
-        }
+        int batchBytes = (int) settings.number("batch.size");
+        String codec = settings.values().get("compression.type");
+        String clientId = settings.values().get("client.id");
         ProducerBuilder<byte[], byte[]> builder = Producer.builder(
                         settings.brokers().bootstrap(), Serializer.bytes(), Serializer.bytes())
-                .client(client -> settings.brokers().applyTo(client.clientId(settings.clientId())))
-                .batchBytes(settings.batchBytes())
-                .maxRequestBytes(Math.max(DEFAULT_MAX_REQUEST_BYTES, settings.batchBytes()))
-                .bufferBytes(settings.bufferBytes())
-                .compression(CompressionCodec.valueOf(settings.compression().toUpperCase(Locale.ROOT)))
-                .deliveryTimeout(settings.deliveryTimeout())
-                .maxBlock(settings.maxBlock());
-        Duration linger = Duration.ofMillis(settings.lingerMs());
+                .client(client -> settings.brokers().applyTo(client.clientId(clientId)))
+                .batchBytes(batchBytes)
+                .maxRequestBytes(Math.max(DEFAULT_MAX_REQUEST_BYTES, batchBytes))
+                .bufferBytes(settings.number("buffer.memory"))
+                .compression(CompressionCodec.valueOf(codec.toUpperCase(Locale.ROOT)))
+                .deliveryTimeout(Duration.ofMillis(settings.number("delivery.timeout.ms")))
+                .maxBlock(Duration.ofMillis(settings.number("max.block.ms")));
+        Duration linger = Duration.ofMillis(settings.number("linger.ms"));
         return new BraidLoadProducer(
                 (linger.isZero() ? builder.linger(linger) : builder.adaptiveLinger(linger)).build());
     }

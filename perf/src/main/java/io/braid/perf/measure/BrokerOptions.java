@@ -62,11 +62,6 @@ public final class BrokerOptions {
         return pids;
     }
 
-    /** Returns a result line that names the broker. */
-    public ResultLine line(String workload, Admin admin) {
-        return new ResultLine(workload).put("broker", name(admin)).put("client", "kafka");
-    }
-
     /** Returns the value of {@code --broker}, or else the detected implementation. */
     public String name(Admin admin) {
         return broker.isPresent() ? broker.get() : BrokerName.of(admin, brokers());

@@ -1,6 +1,7 @@
 package io.braid.perf.measure;
 
 import java.util.Locale;
+import java.util.Map;
 
 /** The client library that generates the load. */
 public enum ClientKind {
@@ -34,7 +35,9 @@ public enum ClientKind {
      * @throws IllegalArgumentException if the library does not support a setting
      */
     public LoadProducer producer(ProducerSettings settings) {
-        return this == KAFKA ? KafkaLoadProducer.of(settings) : BraidLoadProducer.of(settings);
+        return this == KAFKA
+                ? LoadProducer.of(settings.brokers().producer(settings.values()))
+                : BraidLoadProducer.of(settings);
     }
 
     /**
@@ -42,7 +45,7 @@ public enum ClientKind {
      *
      * @throws IllegalArgumentException if the library does not support a setting
      */
-    public LoadConsumer consumer(ConsumerSettings settings) {
-        return this == KAFKA ? KafkaLoadConsumer.of(settings) : BraidLoadConsumer.of(settings);
+    public LoadConsumer consumer(Brokers brokers, Map<String, String> overrides) {
+        return this == KAFKA ? KafkaLoadConsumer.of(brokers, overrides) : BraidLoadConsumer.of(brokers, overrides);
     }
 }

@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs external programs. */
 public final class Commands {
+    /** The launcher of the running JVM. */
+    public static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private Commands() {}
 

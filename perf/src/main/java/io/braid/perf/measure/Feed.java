@@ -24,11 +24,15 @@ public final class Feed {
 
     /** Returns a feed that uses the library's partitioner for a single topic, and round-robin for several. */
     public static Feed even(LoadProducer producer, LoadTopics topics, int size, SendFailures failures) {
-        int[] turn = {0};
-        IntSupplier choice = topics.topics() == 1
-                ? () -> LoadProducer.ANY_PARTITION
-                : () -> turn[0] = (turn[0] + 1) % topics.partitions();
+
+        IntSupplier choice = topics.topics() == 1 ? () -> LoadProducer.ANY_PARTITION : roundRobin(topics.partitions());
         return new Feed(producer, topics, size, choice, failures);
+    }
+
+    /** Returns a choice that cycles through the numbers below {@code count}. */
+    public static IntSupplier roundRobin(int count) {
+        int[] turn = {0};
+        return () -> turn[0] = (turn[0] + 1) % count;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.braid.client.consumer.RebalanceListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * A member of a consumer group that polls on a dedicated thread. It has its library's default settings, except that it
@@ -21,7 +22,11 @@ public final class GroupMember implements AutoCloseable {
     /** Starts the member, which calls the visitor on its thread. A single topic that ends with "*" is a pattern. */
     public GroupMember(
             ClientKind client, Brokers brokers, String group, List<String> topics, LoadConsumer.RecordVisitor visitor) {
-        driver.start(group + "-member", () -> poll(subscribe(client, brokers, group, topics), visitor));
+        this(group, () -> subscribe(client, brokers, group, topics), visitor);
+    }
+    /** Starts a member with other settings. Its thread calls the supplier. */
+    public GroupMember(String group, Supplier<LoadConsumer> subscribed, LoadConsumer.RecordVisitor visitor) {
+        driver.start(group + "-member", () -> poll(subscribed.get(), visitor));
     }
 
     /** Subscribes without the listener of {@link LoadConsumer#subscribe}, which would list every partition. */

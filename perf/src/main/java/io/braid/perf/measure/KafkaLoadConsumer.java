@@ -12,7 +12,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Adapts the kafka-clients consumer. */
 final class KafkaLoadConsumer implements LoadConsumer {
@@ -27,14 +26,12 @@ final class KafkaLoadConsumer implements LoadConsumer {
         this.leaves = leaves;
     }
 
-    static KafkaLoadConsumer of(ConsumerSettings settings) {
-        Map<String, Object> config = settings.brokers().forKafka();
-        config.put("client.id", settings.clientId());
-        config.put("enable.auto.commit", false);
-        config.put("auto.offset.reset", "earliest");
-        config.putAll(settings.kafkaSettings());
-        return new KafkaLoadConsumer(
-                new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer()), true);
+    static KafkaLoadConsumer of(Brokers brokers, Map<String, String> overrides) {
+        Map<String, Object> config = new HashMap<>(overrides);
+        config.putIfAbsent("client.id", "braid-perf");
+        config.putIfAbsent("enable.auto.commit", false);
+        config.putIfAbsent("auto.offset.reset", "earliest");
+        return new KafkaLoadConsumer(brokers.consumer(config), true);
     }
 
     @Override

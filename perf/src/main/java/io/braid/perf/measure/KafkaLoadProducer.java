@@ -5,7 +5,6 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Metric;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Adapts the kafka-clients producer. */
 final class KafkaLoadProducer implements LoadProducer {
@@ -13,22 +12,6 @@ final class KafkaLoadProducer implements LoadProducer {
 
     KafkaLoadProducer(KafkaProducer<byte[], byte[]> producer) {
         this.producer = producer;
-    }
-
-    static KafkaLoadProducer of(ProducerSettings settings) {
-        Map<String, Object> config = settings.brokers().forKafka();
-        config.put("client.id", settings.clientId());
-        config.put("batch.size", settings.batchBytes());
-        config.put("linger.ms", settings.lingerMs());
-        config.put("compression.type", settings.compression());
-        config.put("buffer.memory", settings.bufferBytes());
-        config.put("acks", settings.acks());
-        config.put(
-                "delivery.timeout.ms",
-                Math.toIntExact(settings.deliveryTimeout().toMillis()));
-        config.put("max.block.ms", settings.maxBlock().toMillis());
-        config.putAll(settings.kafkaSettings());
-        return new KafkaLoadProducer(new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer()));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class PartitionReadiness {
         if (topics.perTopic() >= MANY_IN_A_TOPIC) {
             return ClientKind.BRAID.producer(settings);
         }
-        return ClientKind.KAFKA.producer(settings.withKafkaSettings(
-                Map.of("enable.idempotence", "false", "linger.ms", "0", "batch.size", "512")));
+        return ClientKind.KAFKA.producer(
+                settings.with(Map.of("enable.idempotence", "false", "linger.ms", "0", "batch.size", "512")));
     }
 }

@@ -1,79 +1,39 @@
 package io.braid.perf.measure;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 
 /**
- * The settings of a producer of either library. Immutable.
- *
- * @param batchBytes the maximum batch size
- * @param lingerMs the maximum time to wait for a batch to fill; Braid's producer waits only while another request
- *     is in flight, and zero disables waiting in both
- * @param compression none, gzip, snappy, lz4 or zstd
- * @param bufferBytes the memory for unacknowledged records
- * @param acks all, 1 or 0; Braid's producer supports only all
- * @param deliveryTimeout the time after which a send fails
- * @param maxBlock the maximum time that a send waits for memory or metadata
- * @param kafkaSettings overrides for kafka-clients; must be empty for Braid's producer
+ * The settings of a producer of either library, with the keys of kafka-clients. Braid's producer uses only the keys that
+ * have a default here, and lingers only while another request is in flight. Immutable.
  */
-public record ProducerSettings(
-        Brokers brokers,
-        String clientId,
-        int batchBytes,
-        int lingerMs,
-        String compression,
-        long bufferBytes,
-        String acks,
-        Duration deliveryTimeout,
-        Duration maxBlock,
-        Map<String, String> kafkaSettings) {
-
-    public ProducerSettings {
-        Objects.requireNonNull(brokers, "brokers");
-        kafkaSettings = Map.copyOf(kafkaSettings);
-    }
-
-    /** Returns the defaults: 128 KB batches, 5 ms linger, a 64 MiB buffer, acks=all and five-minute timeouts. */
+public record ProducerSettings(Brokers brokers, Map<String, String> values) {
     public static ProducerSettings of(Brokers brokers) {
-        return new ProducerSettings(
-                brokers,
-                "braid-perf",
-                128 << 10,
-                5,
-                "none",
-                64L << 20,
-                "all",
-                Duration.ofMinutes(5),
-                Duration.ofMinutes(5),
-                Map.of());
+        return new ProducerSettings(brokers, Map.of())
+                .with("client.id", "braid-perf")
+                .with("batch.size", 128 << 10)
+                .with("linger.ms", 5)
+                .with("compression.type", "none")
+                .with("buffer.memory", 64 << 20)
+                .withTimeouts(Duration.ofMinutes(5));
     }
 
-    public ProducerSettings withClientId(String id) {
-        return new ProducerSettings(
-                brokers,
-                id,
-                batchBytes,
-                lingerMs,
-                compression,
-                bufferBytes,
-                acks,
-                deliveryTimeout,
-                maxBlock,
-                kafkaSettings);
+    public ProducerSettings with(String key, Object value) {
+        return with(Map.of(key, value.toString()));
     }
 
-    public ProducerSettings withKafkaSettings(Map<String, String> settings) {
-        return new ProducerSettings(
-                brokers,
-                clientId,
-                batchBytes,
-                lingerMs,
-                compression,
-                bufferBytes,
-                acks,
-                deliveryTimeout,
-                maxBlock,
-                settings);
+    public ProducerSettings with(Map<String, String> overrides) {
+        Map<String, String> all = new HashMap<>(values);
+        all.putAll(overrides);
+        return new ProducerSettings(brokers, Map.copyOf(all));
+    }
+    /** Limits both the delivery of a record and the wait for memory or metadata. */
+    public ProducerSettings withTimeouts(Duration timeout) {
+        return with("delivery.timeout.ms", timeout.toMillis()).with("max.block.ms", timeout.toMillis());
+    }
+
+    long number(String key) {
+        return Long.parseLong(values.get(key));
     }
 }

@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * One result, printed as a JSON object on one line of standard output. The parameters come first ({@code workload},
@@ -20,7 +22,7 @@ import java.util.Map;
  * (10^6 bytes), {@code cpuSecondsPerGb} (broker CPU per 10^9 bytes), {@code clientCpuSecondsPerGb}, {@code p99Ms},
  * {@code rssBytes}. Owned by one thread.
  */
-public final class ResultLine {
+public class ResultLine {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final ObjectReader READER = JSON.readerFor(new TypeReference<Map<String, Object>>() {})
             .with(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
@@ -33,8 +35,29 @@ public final class ResultLine {
      * @param workload the name of the subcommand
      */
     public ResultLine(String workload) {
-        put("workload", workload);
-        put("at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+        members.put("workload", workload);
+        members.put("at", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    /** Creates a line with exactly these fields. */
+    public ResultLine(Map<String, ?> fields) {
+        members.putAll(fields);
+    }
+
+    public Map<String, Object> fields() {
+        return Collections.unmodifiableMap(members);
+    }
+
+    public boolean has(String name) {
+        return members.get(name) != null;
+    }
+    /** Returns a field as a string, or an empty string if it is missing. */
+    public String string(String name) {
+        return Objects.toString(members.get(name), "");
+    }
+    /** Returns a field, or NaN if it is missing or not a number. */
+    public double number(String name) {
+        return members.get(name) instanceof Number number ? number.doubleValue() : Double.NaN;
     }
 
     /** Sets a field. An existing field keeps its position. */
@@ -71,6 +94,11 @@ public final class ResultLine {
     /** Sets {@code records}, {@code seconds} and {@code recordsPerS}. */
     public ResultLine putRate(long records, double seconds) {
         return put("records", records).put("seconds", seconds).put("recordsPerS", records / seconds);
+    }
+
+    /** Sets a list of {@code KEY=VALUE} strings. */
+    public ResultLine putPairs(String name, Map<?, ?> pairs) {
+        return put(name, pairs.entrySet().stream().map(Object::toString).toList());
     }
 
     /** Sets all fields of a map. */

@@ -1,23 +1,26 @@
 package io.braid.perf.mirror;
 
+import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.ProducerSettings;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
-import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
-import java.nio.file.Files;
+import io.braid.perf.nodes.Testbed;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Option;
         description =
                 "Copy a topic from Apache Kafka to a new Braid node, alternating a mirror link with MirrorMaker 2."
                         + " Prints the throughput, and the CPU time of the Braid node plus the MirrorMaker worker.")
-public final class MirrorCommand extends PerfCommand {
+public final class MirrorCommand extends Benchmark {
     private static final String HEAP = "1g";
 
     @Option(
@@ -42,6 +45,7 @@ public final class MirrorCommand extends PerfCommand {
     @Option(names = "--gb", description = "Uncompressed size of the topic.")
     private double gb = 4;
 
+    @Range(min = RecordValues.MIN_BYTES)
     @Option(names = "--record-bytes", description = "Value size.")
     private int recordBytes = 1024;
 
@@ -54,87 +58,67 @@ public final class MirrorCommand extends PerfCommand {
     @Option(names = "--reps", description = "Copies by each tool.")
     private int reps = 3;
 
+    @OneOf({"link", "mirror-maker"})
     @Option(names = "--only", paramLabel = "link|mirror-maker", description = "Run only one of the tools.")
     private Optional<String> only = Optional.empty();
 
     @Override
-    public Integer call() throws Exception {
-        require(recordBytes >= RecordValues.MIN_BYTES, "--record-bytes must be at least " + RecordValues.MIN_BYTES);
-        long records = (long) (gb * 1e9 / recordBytes);
-        require(records > 0 && partitions > 0 && reps > 0, "--gb, --partitions and --reps must be positive");
+    protected void run() throws Exception {
+        long records = (long) (gb * GB / recordBytes);
+        require(records > 0, "--gb must be at least one record");
         LoadTopics topic = new LoadTopics("copied", partitions, partitions, 1);
-        Path directory = Files.createTempDirectory("braid-mirror");
-        List<Copier> copiers = Stream.of(new LinkCopier(), new MirrorMakerCopier(kafkaHome, directory, compression))
-                .filter(copier -> only.map(copier.name()::equals).orElse(true))
-                .toList();
-        require(!copiers.isEmpty(), "--only must be link or mirror-maker");
-        try (LocalCluster source = KafkaNodes.cluster(
-                        new KafkaNodes.Setup(kafkaHome, directory.resolve("source"), 1, HEAP, Map.of()))
-                .killOnExit()) {
+        try (Testbed source = Testbed.kafka(kafkaHome, newDirectory(), 1, HEAP, Map.of())) {
             source.start();
             log("writing " + records + " records to Apache Kafka");
             fill(source, topic, records);
             for (int rep = 0; rep < reps; rep++) {
-                for (Copier copier : copiers) {
-                    copy(copier, source, topic, records, directory.resolve("target"));
+                for (String copier : only.map(List::of).orElse(List.of("link", "mirror-maker"))) {
+                    scoped(() -> copy(copier, source.bootstrap(), topic, records));
                 }
             }
-        } catch (Exception e) {
-            log("the data and logs remain in " + directory);
-            throw e;
         }
-        Directories.remove(directory);
-        return 0;
     }
 
     private void fill(LocalCluster source, LoadTopics topic, long records) throws Exception {
         topic.create(source.brokers());
-        Map<String, Object> settings = Map.of(
-                "compression.type",
-                compression,
-                "batch.size",
-                128 * 1024,
-                "linger.ms",
-                100,
-                "enable.idempotence",
-                false); // avoids KAFKA-15591 on the new topic
-        RecordValues values = new RecordValues(recordBytes);
+        ProducerSettings settings = ProducerSettings.of(source.brokers())
+                .with("compression.type", compression)
+                .with("linger.ms", 100)
+                .with("enable.idempotence", false); // avoids KAFKA-15591 on the new topic
         SendFailures failures = new SendFailures();
-        String name = topic.topic(0);
-        try (LoadProducer producer = LoadProducer.of(source.brokers().producer(settings))) {
-            for (long i = 0; i < records; i++) {
-                producer.send(name, (int) (i % partitions), values.next(i, 0), failures);
-            }
+        try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
+            new Feed(producer, topic, recordBytes, Feed.roundRobin(partitions), failures).send(records);
         }
         failures.throwIfAny("cannot fill the source topic");
     }
 
-    private void copy(Copier copier, LocalCluster source, LoadTopics topic, long records, Path directory)
-            throws Exception {
-        log("copying with " + copier.name());
-        try (LocalCluster target = BraidNodes.cluster(
-                                new BraidNodes.Setup(BraidNodes.command(), directory, 1, HEAP, Map.of()))
-                        .killOnExit();
-                copier) {
-            target.start();
-            try (Admin admin = target.brokers().admin()) {
-                copier.start(source.bootstrap(), target.bootstrap());
-                List<Long> pids = new ArrayList<>(target.pids());
-                pids.addAll(copier.pids());
-                CopyWindow window = CopyWindow.measure(admin, topic.all(), records, pids);
-                double bytes = (double) window.records() * recordBytes;
-                print(new ResultLine("mirror")
-                        .put("copier", copier.name())
-                        .put("partitions", partitions)
-                        .put("recordBytes", recordBytes)
-                        .put("compression", compression)
-                        .put("records", window.records())
-                        .put("seconds", window.seconds())
-                        .put("mbPerS", bytes / 1e6 / window.seconds())
-                        .put("cpuSecondsPerGb", window.cpuSeconds() / (bytes / 1e9))
-                        .put("rssAnonBytes", ProcessStats.processes(pids).getOrDefault("rssAnonBytes", 0L)));
-            }
+    private void copy(String copier, String source, LoadTopics topic, long records) throws Exception {
+        log("copying with " + copier);
+        Testbed target = Testbed.braid(newDirectory(), 1, HEAP, Map.of());
+        defer(target::close);
+        target.start();
+        Admin admin = target.adminClient();
+        List<Long> pids = new ArrayList<>(target.pids());
+        if (copier.equals("link")) {
+            List<String> words =
+                    List.of("mirror", "create", "perf", "--from", source, "--bootstrap", target.bootstrap());
+            BraidNodes.run(Duration.ofMinutes(1), words).orThrow("cannot create the link");
+        } else {
+            Process worker = MirrorMaker.start(kafkaHome, target.directory(), source, target.bootstrap(), compression);
+            defer(() -> worker.destroyForcibly().onExit().join());
+            pids.add(worker.pid());
         }
-        Directories.remove(directory);
+        CopyWindow window = CopyWindow.measure(admin, topic.all(), records, pids);
+        double bytes = (double) window.records() * recordBytes;
+        print(new ResultLine("mirror")
+                .put("copier", copier)
+                .put("partitions", partitions)
+                .put("recordBytes", recordBytes)
+                .put("compression", compression)
+                .put("records", window.records())
+                .put("seconds", window.seconds())
+                .put("mbPerS", bytes / 1e6 / window.seconds())
+                .put("cpuSecondsPerGb", window.cpuSeconds() / (bytes / 1e9))
+                .put("rssAnonBytes", ProcessStats.processes(pids).getOrDefault("rssAnonBytes", 0L)));
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +28,7 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
     record Evidence(String step, String failure, List<String> log, int exitStatus, NodeLimits.Seen seen) {}
 
     /** Diagnoses a failed step from the first node that has exited, or else from node 1. */
-    public static FailureDiagnosis of(TimeLimit.StepFailed failure, LocalCluster nodes, NodeLimits limits)
+    public static FailureDiagnosis of(Steps.StepFailed failure, LocalCluster nodes, NodeLimits limits)
             throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(500); // Give a failing node time to log the cause.
         limits.sample();
@@ -46,6 +47,10 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
 
     static FailureDiagnosis of(Evidence evidence) {
         return new FailureDiagnosis(reason(evidence) + ended(evidence), logLines(evidence.log()));
+    }
+
+    public ResultLine putInto(ResultLine line) {
+        return line.put("stopped", reason).put("logLines", logLines);
     }
 
     /** Returns the last warnings of a log, or its last lines if it has no warnings. */

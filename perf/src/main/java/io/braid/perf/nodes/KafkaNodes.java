@@ -119,7 +119,7 @@ public final class KafkaNodes {
      */
     public static void format(Setup setup, int node, List<String> more) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
-                java(),
+                Commands.JAVA,
                 "-Xmx256m",
                 "-cp",
                 classPath(setup.home()),
@@ -145,10 +145,6 @@ public final class KafkaNodes {
         return jars.toAbsolutePath() + "/*";
     }
 
-    private static String java() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    }
-
     /**
      * Returns a command that runs one of Kafka's programs with the JVM flags of Kafka's scripts.
      *
@@ -157,7 +153,7 @@ public final class KafkaNodes {
      */
     public static List<String> command(Path home, String heap, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(
-                java(),
+                Commands.JAVA,
                 "-Xmx" + heap,
                 "-Xms" + heap,
                 "-server",

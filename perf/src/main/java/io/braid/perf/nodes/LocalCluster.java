@@ -62,6 +62,14 @@ public class LocalCluster implements NodeCluster {
         return nodes.size();
     }
 
+    public Path directory() {
+        return directory;
+    }
+
+    public Ports ports() {
+        return ports;
+    }
+
     @Override
     public String bootstrap() {
         return nodes.keySet().stream()
@@ -93,16 +101,21 @@ public class LocalCluster implements NodeCluster {
 
     @Override
     public void start() throws IOException, InterruptedException {
-        start(size());
+        start(size(), START);
+    }
+
+    /** Like {@link #start(int, Duration)}, with the default timeout. */
+    public void start(int first) throws IOException, InterruptedException {
+        start(first, START);
     }
 
     /** Starts nodes 1 to {@code first}, which must include all controllers, and waits until they are ready. */
-    public void start(int first) throws IOException, InterruptedException {
+    public void start(int first, Duration timeout) throws IOException, InterruptedException {
         for (int node = 1; node <= first; node++) {
             launch(node);
         }
         for (int node = 1; node <= first; node++) {
-            requireReady(node, START);
+            requireReady(node, timeout);
         }
     }
 

@@ -2,8 +2,8 @@ package io.braid.perf.pipeline;
 
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Range;
 import java.util.List;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Option;
 
 /** The options that describe the load; a picocli mixin of both processes. */
@@ -20,6 +20,7 @@ final class PipelineOptions {
     @Option(names = "--rate", paramLabel = "N", description = "Records per second.")
     int rate = 5_000;
 
+    @Range(min = 0)
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Minimum duration of the unmeasured load.")
     int warmUpSeconds = 30;
 
@@ -34,12 +35,6 @@ final class PipelineOptions {
             paramLabel = "SECONDS",
             description = "Stop a run that waits this long for its topics or groups.")
     int limitSeconds = 120;
-
-    boolean valid() {
-        return warmUpSeconds >= 0
-                && IntStream.of(groups, members, rate, seconds, records, limitSeconds)
-                        .allMatch(count -> count > 0);
-    }
 
     /** Returns the arguments that give another process the same options. */
     List<String> arguments() {

@@ -1,42 +1,29 @@
 package io.braid.perf.pipeline;
 
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.Results;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Summarizes the rounds of one scenario on one broker. Owned by one thread. */
+/** Summarizes the rounds of one scenario on one broker. Pure. */
 final class Summary {
-    private final String broker;
-    private final Scenario scenario;
-    private final Map<Integer, List<Map<String, Object>>> runsBySize = new TreeMap<>();
-
-    Summary(String broker, Scenario scenario) {
-        this.broker = broker;
-        this.scenario = scenario;
-    }
-
-    void add(int size, Map<String, Object> run) {
-        runsBySize.computeIfAbsent(size, key -> new ArrayList<>()).add(run);
-    }
-
+    private Summary() {}
     /** Returns a line per size, with the median of each metric and its ratio to the median at the smallest size. */
-    List<ResultLine> lines() {
+    static List<ResultLine> of(String broker, Scenario scenario, List<ResultLine> rounds) {
         Map<String, Double> baselines = new HashMap<>();
         List<ResultLine> lines = new ArrayList<>();
-        runsBySize.forEach((size, runs) -> {
+        new TreeMap<>(Results.group(rounds, run -> (long) run.number("partitions"))).forEach((size, runs) -> {
             ResultLine line = new ResultLine("pipeline-summary")
                     .put("broker", broker)
                     .put("scenario", scenario.toString())
                     .put("partitions", size)
                     .put("rounds", runs.size());
             for (String metric : scenario.metrics()) {
-                if (runs.stream().allMatch(run -> run.get(metric) != null)) {
-                    double median = Sample.of(runs, run -> ((Number) run.get(metric)).doubleValue())
-                            .median();
+                if (runs.stream().allMatch(run -> run.has(metric))) {
+                    double median = Results.median(runs, metric);
                     baselines.putIfAbsent(metric, median);
                     line.put(metric, median).put(metric + "Ratio", median / baselines.get(metric));
                 }

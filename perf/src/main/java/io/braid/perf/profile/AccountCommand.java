@@ -1,26 +1,21 @@
 package io.braid.perf.profile;
 
-import io.braid.perf.measure.Commands;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.OneOf;
+import io.braid.perf.measure.Range;
+import io.braid.perf.measure.Results;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
-import io.braid.perf.nodes.KafkaNodes;
-import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import org.apache.kafka.common.KafkaException;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** {@code braid perf account}. Exits with 1 if a node, a workload or the profiler fails. */
 @Command(
@@ -32,8 +27,7 @@ import picocli.CommandLine.ParameterException;
                     + " permitted. Prints tables to standard error and one JSON line per measurement to standard"
                     + " output. Linux only."
         })
-public final class AccountCommand extends PerfCommand {
-    private static final double GB = 1e9;
+public final class AccountCommand extends Benchmark {
 
     @Option(
             names = "--kafka-home",
@@ -42,6 +36,7 @@ public final class AccountCommand extends PerfCommand {
                     "Apache Kafka distribution or jar directory to compare with; perf/compare.sh --fetch prints one.")
     private Optional<Path> kafkaHome = Optional.empty();
 
+    @OneOf({"produce", "replicate", "consume"})
     @Option(
             names = "--loads",
             paramLabel = "NAME,...",
@@ -59,115 +54,56 @@ public final class AccountCommand extends PerfCommand {
     @Option(names = "--gb", defaultValue = "1", description = "Data to consume, in 10^9 bytes.")
     private double gb;
 
+    @Range(min = 0)
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             description = "Warm-up time, doubled for three nodes; 0 skips the warm measurements.")
     private int warmUpSeconds = 30;
 
+    @Range(min = 1024)
     @Option(names = "--batch", paramLabel = "BYTES", description = "Maximum batch size.")
     private int batchBytes = 128 << 10;
 
     @Option(names = "--heap", description = "Heap size per node.")
     private String heap = "1g";
 
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        List<Load> wanted = validate();
-        PrintWriter err = err();
-        Path directory = Files.createTempDirectory("braid-account-");
-        List<Measurement> all = new ArrayList<>();
-        try {
-            measure(wanted, directory, all);
-            return 0;
-        } catch (IOException | KafkaException e) {
-            err.println("account: " + e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause()));
-            return 1;
-        } finally {
-            err.println();
-            err.print(CpuBreakdownText.of(all));
-            err.flush();
-            Directories.remove(directory);
-        }
-    }
+    private final List<Measurement> all = new ArrayList<>();
 
-    private void measure(List<Load> wanted, Path directory, List<Measurement> all)
-            throws IOException, InterruptedException {
-        StackSampler sampler = StackSampler.in(directory);
-        archiveClasses();
+    @Override
+    protected void run() throws IOException, InterruptedException {
+        require(gb * GB >= TopicWorkload.RECORD_BYTES, "--gb must be at least one record of 1,024 bytes");
+        require(kafkaHome.map(Files::isDirectory).orElse(true), "--kafka-home must be a directory");
+        defer(() -> err().println("\n" + CpuBreakdownText.of(all)));
+        StackSampler sampler = StackSampler.in(newDirectory());
+        BraidNodes.createClassDataArchive();
+        List<Load> wanted = Results.where(List.of(Load.values()), load -> loads.contains(load.text()));
         for (int round = 1; round <= rounds; round++) {
             for (String broker : kafkaHome.isPresent() ? List.of("braid", "kafka") : List.of("braid")) {
-                for (int nodes : new int[] {1, 3}) {
-                    List<Load> here = wanted.stream()
-                            .filter(load -> load.nodes() == nodes)
-                            .toList();
-                    if (!here.isEmpty()) {
-                        all.addAll(session(broker, round, nodes, here, directory, sampler));
-                    }
+                for (List<Load> sameNodes : new TreeMap<>(Results.group(wanted, Load::nodes)).values()) {
+                    session(broker, round, sameNodes, sampler);
                 }
             }
         }
     }
 
-    private List<Load> validate() {
-        Predicate<String> known = name ->
-                Arrays.stream(Load.values()).anyMatch(load -> load.text().equals(name));
-        loads.stream().filter(known.negate()).findFirst().ifPresent(name -> {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "unknown workload '" + name + "' in --loads; use produce, replicate or consume");
-        });
-        require(
-                rounds >= 1
-                        && seconds >= 1
-                        && warmUpSeconds >= 0
-                        && batchBytes >= 1024
-                        && gb * GB >= TopicWorkload.RECORD_BYTES,
-                "--rounds and --seconds must be at least 1, --warm-up at least 0, --batch at least 1024, and"
-                        + " --gb at least one record of 1,024 bytes");
-        kafkaHome.filter(home -> !Files.isDirectory(home)).ifPresent(home -> {
-            throw new ParameterException(spec.commandLine(), "--kafka-home is not a directory: " + home);
-        });
-        return Arrays.stream(Load.values())
-                .filter(load -> loads.contains(load.text()))
-                .toList();
-    }
-
-    /** Creates the JVM's class data sharing archive, so that all measurements use it. */
-    private static void archiveClasses() throws IOException, InterruptedException {
-        if (!"off".equals(System.getenv("BRAID_CDS"))) {
-            Commands.run(
-                    Duration.ofMinutes(5),
-                    List.of(BraidNodes.command().toString(), "version"),
-                    Map.of("BRAID_CDS", "now", "BRAID_BUILD", "off"));
-        }
-    }
-
-    private List<Measurement> session(
-            String broker, int round, int nodes, List<Load> here, Path directory, StackSampler sampler)
+    private void session(String broker, int round, List<Load> wanted, StackSampler sampler)
             throws IOException, InterruptedException {
-        Path data = directory.resolve(broker + "-" + round + "-" + nodes);
-        LocalCluster cluster = cluster(broker, data, nodes).killOnExit();
-        AccountSession.Size extent = new AccountSession.Size(seconds, warmUpSeconds, (long) (gb * GB), batchBytes);
-        try (cluster) {
-            List<Measurement> all = new AccountSession(broker, round, cluster, sampler, extent, this::log).run(here);
-            all.forEach(one -> one.line().print(out()));
-            return all;
-        } finally {
-            Directories.remove(data);
+        var extent = new AccountSession.Size(seconds, warmUpSeconds, (long) (gb * GB), batchBytes);
+        try (Testbed nodes = newNodes(broker, wanted.get(0).nodes())) {
+            for (Measurement one : new AccountSession(broker, round, nodes, sampler, extent, this::log).run(wanted)) {
+                print(one.line());
+                all.add(one);
+            }
         }
     }
 
-    private LocalCluster cluster(String broker, Path data, int nodes) throws IOException, InterruptedException {
-        if (broker.equals("kafka")) {
-            // Kafka's default delay of a minute would delete a topic's files only after the measurement.
-            return KafkaNodes.cluster(new KafkaNodes.Setup(
-                    kafkaHome.orElseThrow(),
-                    data,
-                    nodes,
-                    heap,
-                    Map.of("log.segment.delete.delay.ms", "100", "log.initial.task.delay.ms", "1000")));
+    private Testbed newNodes(String broker, int count) throws IOException, InterruptedException {
+        if (broker.equals("braid")) {
+            return Testbed.braid(newDirectory(), count, heap, Map.of());
         }
-        return BraidNodes.cluster(new BraidNodes.Setup(BraidNodes.command(), data, nodes, heap, Map.of()));
+        // Kafka's default delay of a minute would delete a topic's files only after the measurement.
+        var settings = Map.of("log.segment.delete.delay.ms", "100", "log.initial.task.delay.ms", "1000");
+        return Testbed.kafka(kafkaHome.orElseThrow(), newDirectory(), count, heap, settings);
     }
 }

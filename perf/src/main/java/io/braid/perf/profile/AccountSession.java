@@ -1,7 +1,7 @@
 package io.braid.perf.profile;
 
 import io.braid.perf.measure.LiveDirectory;
-import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +12,8 @@ import java.util.function.Consumer;
 /**
  * Runs the workloads on one cluster, once right after startup and once after a warm-up. Owned by one thread; blocks.
  */
-final class AccountSession {
+record AccountSession(
+        String broker, int round, Testbed nodes, StackSampler sampler, Size extent, Consumer<String> progress) {
     private static final Duration DELETION_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(5);
     private static final long POLL_MS = 250;
@@ -26,28 +27,6 @@ final class AccountSession {
      * @param batchBytes the producer's maximum batch size
      */
     record Size(int seconds, int warmUpSeconds, long readBytes, int batchBytes) {}
-
-    private final String broker;
-    private final int round;
-    private final LocalCluster nodes;
-    private final StackSampler sampler;
-    private final Size extent;
-    private final Consumer<String> progress;
-
-    AccountSession(
-            String broker,
-            int round,
-            LocalCluster nodes,
-            StackSampler sampler,
-            Size extent,
-            Consumer<String> progress) {
-        this.broker = broker;
-        this.round = round;
-        this.nodes = nodes;
-        this.sampler = sampler;
-        this.extent = extent;
-        this.progress = progress;
-    }
 
     /** Starts the nodes, measures each workload twice, and leaves the nodes running. */
     List<Measurement> run(List<Load> loads) throws IOException, InterruptedException {
@@ -68,42 +47,36 @@ final class AccountSession {
     private void warmUp(List<Load> loads) {
         progress.accept(name(true) + ": warming up");
         Duration time = Duration.ofSeconds((long) extent.warmUpSeconds() * (nodes.size() > 1 ? 2 : 1));
-        try (TopicWorkload work = work()) {
-            long endNs = System.nanoTime() + time.toNanos();
-            work.produce(loads.contains(Load.CONSUME) ? time.dividedBy(2) : time);
-            while (loads.contains(Load.CONSUME) && System.nanoTime() - endNs < 0) {
-                work.read();
-            }
-            work.delete();
+        TopicWorkload work = new TopicWorkload(nodes, extent.batchBytes());
+        long endNs = System.nanoTime() + time.toNanos();
+        work.produce(loads.contains(Load.CONSUME) ? time.dividedBy(2) : time);
+        while (loads.contains(Load.CONSUME) && System.nanoTime() - endNs < 0) {
+            work.read();
         }
+        work.delete();
     }
 
     private Measurement measure(Load load, boolean warm) throws IOException, InterruptedException {
         progress.accept(name(warm) + ": " + load.text());
-        try (TopicWorkload work = work()) {
-            long emptyBytes = diskBytes();
-            if (load == Load.CONSUME) {
-                work.produce(extent.readBytes());
-            }
-            SamplingWindow window = new SamplingWindow(nodes.pids(), sampler);
-            long startedNs = System.nanoTime();
-            long bytes = load == Load.CONSUME ? work.read() : work.produce(Duration.ofSeconds(extent.seconds()));
-            double seconds = (System.nanoTime() - startedNs) / 1e9;
-            if (load != Load.CONSUME) {
-                // All data is deleted eventually, so deletion is part of the cost of writing.
-                work.delete();
-                awaitDeletion(emptyBytes);
-            }
-            Measurement measurement = new Measurement(broker, load, warm, round, bytes, seconds, window.end());
-            if (load == Load.CONSUME) {
-                work.delete();
-            }
-            return measurement;
+        TopicWorkload work = new TopicWorkload(nodes, extent.batchBytes());
+        long emptyBytes = diskBytes();
+        if (load == Load.CONSUME) {
+            work.produce(extent.readBytes());
         }
-    }
-
-    private TopicWorkload work() {
-        return TopicWorkload.on(nodes.bootstrap(), nodes.size(), extent.batchBytes());
+        SamplingWindow window = new SamplingWindow(nodes.pids(), sampler);
+        long startedNs = System.nanoTime();
+        long bytes = load == Load.CONSUME ? work.read() : work.produce(Duration.ofSeconds(extent.seconds()));
+        double seconds = (System.nanoTime() - startedNs) / 1e9;
+        if (load != Load.CONSUME) {
+            // All data is deleted eventually, so deletion is part of the cost of writing.
+            work.delete();
+            awaitDeletion(emptyBytes);
+        }
+        Measurement measurement = new Measurement(broker, load, warm, round, bytes, seconds, window.end());
+        if (load == Load.CONSUME) {
+            work.delete();
+        }
+        return measurement;
     }
 
     private String name(boolean warm) {

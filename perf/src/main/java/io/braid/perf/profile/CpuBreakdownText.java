@@ -1,6 +1,8 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.Table;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -12,8 +14,6 @@ import java.util.stream.Stream;
 final class CpuBreakdownText {
     private static final int PARTS_EXPLAINED = 5;
     private static final int PLACES = 4;
-    private static final String LABEL = "%-28s";
-    private static final String CELL = "%22s";
 
     /** All rounds of one broker, either fresh or warm. */
     private record Column(String broker, boolean warm, List<Measurement> rounds) {
@@ -54,46 +54,37 @@ final class CpuBreakdownText {
     }
 
     private static String table(List<Measurement> all) {
-        List<Column> columns = Stream.of(false, true)
-                .flatMap(warm -> Stream.of("braid", "kafka")
-                        .map(broker -> new Column(
-                                broker,
-                                warm,
-                                all.stream()
-                                        .filter(one -> one.warm() == warm
-                                                && one.broker().equals(broker))
-                                        .toList())))
-                .filter(column -> !column.rounds().isEmpty())
+        List<Column> columns = Results.group(all, one -> List.of(one.broker(), one.warm())).values().stream()
+                .map(rounds -> new Column(rounds.get(0).broker(), rounds.get(0).warm(), rounds))
+                .sorted(Comparator.comparing(Column::warm).thenComparing(Column::broker))
                 .toList();
-        StringBuilder text = new StringBuilder(all.get(0).load().text())
-                .append(all.get(0).load().nodes() > 1 ? ", three nodes" : "")
-                .append(": broker CPU seconds per GB, median (min-max)\n");
-        text.append(String.format(LABEL, ""));
-        columns.forEach(column -> text.append(String.format(CELL, column.title())));
-        text.append('\n');
+        Table table = new Table("", columns.stream().map(Column::title));
         for (Part part : Part.values()) {
-            row(text, part.text(), columns, one -> one.perGb(part), 2);
+            row(table, part.text(), columns, one -> one.perGb(part), 2);
         }
-        row(text, "all", columns, one -> one.perGb(one.used().account().seconds()), 2);
+        row(table, "all", columns, one -> one.perGb(one.used().account().seconds()), 2);
         row(
-                text,
+                table,
                 "  in the kernel",
                 columns,
                 one -> one.perGb(one.used().account().kernelSeconds()),
                 2);
         row(
-                text,
+                table,
                 "  in cold code",
                 columns,
                 one -> one.perGb(one.used().account().coldSeconds()),
                 2);
         row(
-                text,
+                table,
                 "kernel threads (additional)",
                 columns,
                 one -> one.perGb(one.used().kernelThreadSeconds()),
                 2);
-        row(text, "MB/s", columns, Measurement::mbPerS, 0);
+        row(table, "MB/s", columns, Measurement::mbPerS, 0);
+        Load load = all.get(0).load();
+        StringBuilder text = new StringBuilder(load.text() + (load.nodes() > 1 ? ", three nodes" : ""));
+        text.append(": broker CPU seconds per GB, median (min-max)\n" + table.aligned() + "\n");
         columns.stream()
                 .filter(column -> column.broker().equals("braid"))
                 .reduce((first, last) -> last)
@@ -102,14 +93,8 @@ final class CpuBreakdownText {
     }
 
     private static void row(
-            StringBuilder text,
-            String label,
-            List<Column> columns,
-            ToDoubleFunction<Measurement> figure,
-            int decimals) {
-        text.append(String.format(LABEL, label));
-        columns.forEach(column -> text.append(String.format(CELL, column.cell(figure, decimals))));
-        text.append('\n');
+            Table table, String label, List<Column> columns, ToDoubleFunction<Measurement> figure, int decimals) {
+        table.row(label, columns.stream().map(column -> column.cell(figure, decimals)));
     }
 
     /** Appends the most expensive parts, their difference from Kafka, and their call sites. */

@@ -1,7 +1,7 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.Jcmd;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.SocketOwners;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "Uses Java Flight Recorder, which costs a few percent of CPU and needs no restart or agent."
                     + " Prints tables to standard error and a JSON line to standard output."
         })
-public final class ProfileCommand extends PerfCommand {
+public final class ProfileCommand extends Benchmark {
     @Option(names = "--pid", paramLabel = "PID", description = "Process id of the node, or of any other JVM.")
     private Optional<Long> pid = Optional.empty();
 
@@ -46,21 +46,14 @@ public final class ProfileCommand extends PerfCommand {
     private Optional<Path> out = Optional.empty();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         require(pid.isPresent() != port.isPresent(), "specify either --pid or --node");
-        require(seconds >= 1 && top >= 1, "--seconds and --top must be at least 1");
+
         require(
                 out.map(file -> Files.isDirectory(file.toAbsolutePath().resolveSibling("")) && !Files.isDirectory(file))
                         .orElse(true),
                 "--out must name a file in an existing directory");
-        PrintWriter err = err();
-        try {
-            profile(process(), err);
-            return 0;
-        } catch (IOException e) {
-            err.println("profile: " + e.getMessage());
-            return 1;
-        }
+        profile(process(), err());
     }
 
     private long process() throws IOException {

@@ -2,7 +2,6 @@ package io.braid.perf.profile;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.ConsumerSettings;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
@@ -11,6 +10,7 @@ import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.VerifyingReader;
+import io.braid.perf.nodes.Testbed;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -21,7 +21,7 @@ import org.apache.kafka.common.KafkaException;
  * Fills one topic with 1 KB records and consumes them, using kafka-clients with acks=all. Failures are thrown as
  * KafkaException. Owned by one thread; blocks.
  */
-final class TopicWorkload implements AutoCloseable {
+final class TopicWorkload {
     static final int RECORD_BYTES = 1024;
     private static final int PARTITIONS = 16;
 
@@ -31,26 +31,13 @@ final class TopicWorkload implements AutoCloseable {
     private final Admin admin;
     private long sent;
 
-    private TopicWorkload(Brokers brokers, int batchBytes, LoadTopics topics, Admin admin) {
-        this.brokers = brokers;
+    /** Creates a topic with a replica on every node, and waits until it accepts writes. */
+    TopicWorkload(Testbed nodes, int batchBytes) {
         this.batchBytes = batchBytes;
-        this.topics = topics;
-        this.admin = admin;
-    }
-
-    /** Creates a topic and waits until it accepts writes. */
-    static TopicWorkload on(String bootstrap, int replicas, int batchBytes) {
-        LoadTopics topics = new LoadTopics(
-                "perf-account-" + Long.toString(System.nanoTime(), 36), PARTITIONS, PARTITIONS, replicas);
-        Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap, "client.id", "braid-perf-admin"));
-        TopicWorkload work = new TopicWorkload(Brokers.at(bootstrap), batchBytes, topics, admin);
-        try {
-            topics.createReady(admin, work.brokers);
-            return work;
-        } catch (RuntimeException e) {
-            work.close();
-            throw e;
-        }
+        brokers = nodes.brokers();
+        admin = nodes.adminClient();
+        String name = "perf-account-" + Long.toString(System.nanoTime(), 36);
+        topics = new LoadTopics(name, PARTITIONS, PARTITIONS, nodes.size()).createReady(admin, brokers);
     }
 
     /**
@@ -69,8 +56,7 @@ final class TopicWorkload implements AutoCloseable {
 
     private long produce(Consumer<Feed> sending) {
         SendFailures failures = new SendFailures();
-        ProducerSettings settings =
-                ProducerSettings.of(brokers).withKafkaSettings(Map.of("batch.size", Integer.toString(batchBytes)));
+        ProducerSettings settings = ProducerSettings.of(brokers).with("batch.size", batchBytes);
         try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
             Feed feed = Feed.even(producer, topics, RECORD_BYTES, failures);
             feed.fetchMetadata();
@@ -88,7 +74,7 @@ final class TopicWorkload implements AutoCloseable {
      * @return the total size of the values
      */
     long read() {
-        try (LoadConsumer consumer = ClientKind.KAFKA.consumer(ConsumerSettings.of(brokers))) {
+        try (LoadConsumer consumer = ClientKind.KAFKA.consumer(brokers, Map.of())) {
             String problem = new VerifyingReader(consumer).readAll(topics, sent);
             if (!problem.isEmpty()) {
                 throw new KafkaException("verification failed: " + problem);
@@ -99,10 +85,5 @@ final class TopicWorkload implements AutoCloseable {
 
     void delete() {
         topics.delete(admin);
-    }
-
-    @Override
-    public void close() {
-        admin.close(Duration.ofSeconds(10));
     }
 }

@@ -4,14 +4,12 @@ import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -58,26 +56,24 @@ public final class QueueDelaysCommand extends QueueBenchmark {
     private volatile long windowEndMs;
 
     @Override
-    public Integer call() throws Exception {
-        requirePositive(records, lead, spread, seconds, partitions, groupSize);
+    protected void run() throws Exception {
         onBraid(this::measure);
-        return exitStatus();
     }
 
-    private void measure(LocalCluster node, Admin admin, JobWriter writer) throws Exception {
-        createQueue(admin, new NewTopic(QUEUE, partitions, (short) 1), Map.of("share.delay.enable", "true"));
-        ResultLine line = line("braid", groupSize)
+    private void measure() throws Exception {
+        createQueue(new NewTopic(QUEUE, partitions, (short) 1), Map.of("share.delay.enable", "true"));
+        ResultLine line = line(groupSize)
                 .put("records", records)
                 .put("partitions", partitions)
                 .put("spreadSeconds", spread)
                 .put("seconds", seconds);
         try (Workers workers = new Workers(QUEUE, ledger, this::onDelivered)) {
-            workers.start(node, admin, groupSize, properties);
+            workers.start(node, groupSize, properties);
             long startMs = System.currentTimeMillis();
             long windowStartMs = startMs + lead * 1000L;
             windowEndMs = windowStartMs + seconds * 1000L;
             log("writing " + records + " delayed records");
-            fill(writer, windowStartMs);
+            fill(windowStartMs);
             long filledMs = System.currentTimeMillis();
             if (filledMs > windowStartMs) {
                 throw new KafkaException("writing took " + (filledMs - startMs) + " ms; raise --lead above that");
@@ -100,7 +96,7 @@ public final class QueueDelaysCommand extends QueueBenchmark {
     }
 
     /** Ends each partition with an undelayed record, whose delivery shows when the queue has read all others. */
-    private void fill(JobWriter writer, long windowStartMs) throws IOException, InterruptedException {
+    private void fill(long windowStartMs) throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < records; i++) {
             long dueMs = windowStartMs + random.nextLong(spread * 1000L);

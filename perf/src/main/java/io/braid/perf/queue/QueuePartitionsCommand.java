@@ -5,7 +5,6 @@ import io.braid.client.consumer.ShareConsumer;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Wait;
-import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeMetrics;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,22 +39,20 @@ public final class QueuePartitionsCommand extends QueueBenchmark {
     private double baselineBytes;
 
     @Override
-    public Integer call() throws Exception {
-        requirePositive(partitions, active, seconds);
+    protected void run() throws Exception {
         require(active <= partitions, "--active must not exceed --partitions");
         for (int count : List.of(active, partitions)) {
-            onBraid((node, admin, writer) -> measure(node, admin, writer, count));
+            onBraid(() -> measure(count));
         }
-        return exitStatus();
     }
 
-    private void measure(LocalCluster node, Admin admin, JobWriter writer, int count) throws Exception {
-        createQueue(admin, new NewTopic(QUEUE, count, (short) 1), Map.of());
+    private void measure(int count) throws Exception {
+        createQueue(new NewTopic(QUEUE, count, (short) 1), Map.of());
         int[] targets =
                 new SplittableRandom(1).ints(0, count).distinct().limit(active).toArray();
         JobLedger ledger = new JobLedger(1);
         ResultLine line =
-                line("braid", 1).put("client", "braid").put("partitions", count).put("active", active);
+                line(1).put("client", "braid").put("partitions", count).put("active", active);
         try (var worker = ShareConsumer.builder(node.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
                 .group(QUEUE)
                 .build()) {
@@ -64,10 +60,10 @@ public final class QueuePartitionsCommand extends QueueBenchmark {
             worker.subscribe(
                     List.of(QUEUE),
                     delivery -> ledger.onDelivered(Job.of(delivery.record().value())));
-            runRound(writer, ledger, targets);
+            runRound(ledger, targets);
             line.put("firstRoundSeconds", (System.nanoTime() - startNs) / 1e9);
             for (int i = 0; i < seconds; i++) {
-                runRound(writer, ledger, targets);
+                runRound(ledger, targets);
                 TimeUnit.SECONDS.sleep(1);
             }
             NodeMetrics metrics = NodeMetrics.scrape(node.admin(1));
@@ -84,8 +80,7 @@ public final class QueuePartitionsCommand extends QueueBenchmark {
     }
 
     /** Writes one record to each partition, and waits for their deliveries. */
-    private static void runRound(JobWriter writer, JobLedger ledger, int[] targets)
-            throws IOException, InterruptedException {
+    private void runRound(JobLedger ledger, int[] targets) throws IOException, InterruptedException {
         for (int partition : targets) {
             writer.add(QUEUE, partition, ledger.next(0, Job.UNTIMED));
         }

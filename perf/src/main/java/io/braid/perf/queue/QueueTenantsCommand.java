@@ -3,13 +3,12 @@ package io.braid.perf.queue;
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,6 +38,7 @@ public final class QueueTenantsCommand extends QueueBenchmark {
             description = "Members of the group. Each fetches one record at a time.")
     private int groupSize = 4;
 
+    @Range(min = 0)
     @Option(names = "--work-ms", paramLabel = "N", description = "Time that a worker spends on each record.")
     private int workMs = 2;
 
@@ -58,38 +58,36 @@ public final class QueueTenantsCommand extends QueueBenchmark {
     private JobLedger ledger;
 
     @Override
-    public Integer call() throws Exception {
-        requirePositive(topics, backlog, groupSize, rate, seconds);
+    protected void run() throws Exception {
         require(tenants >= 2 && topics % tenants == 0, "--tenants must be at least 2, and divide --topics");
-        require(workMs >= 0, "--work-ms must not be negative");
+
         properties.putIfAbsent("share.acquire.mode", "record_limit");
         properties.putIfAbsent("max.poll.records", "1");
         ledger = new JobLedger(topics);
         onBraid(this::measure);
-        return exitStatus();
     }
 
-    private void measure(LocalCluster node, Admin admin, JobWriter writer) throws Exception {
-        ResultLine line = line("braid", groupSize)
+    private void measure() throws Exception {
+        ResultLine line = line(groupSize)
                 .put("topics", topics)
                 .put("tenants", tenants)
                 .put("backlog", backlog)
                 .put("workMs", workMs)
                 .put("rate", rate);
-        createTopics(admin);
-        line.put("fillRecordsPerS", deliverFromEveryTopic(node, admin, writer));
+        createTopics();
+        line.put("fillRecordsPerS", deliverFromEveryTopic());
         try (Workers workers = new Workers(VIEW, ledger, job -> work())) {
-            workers.start(node, admin, groupSize, properties);
+            workers.start(node, groupSize, properties);
             log("measuring without a backlog");
-            loadOthers(writer, workers);
-            LatencyRecorder alone = loadOthers(writer, workers);
+            loadOthers(workers);
+            LatencyRecorder alone = loadOthers(workers);
             log("measuring with a backlog of " + backlog + " records");
             for (int i = 0; i < backlog; i++) {
-                add(writer, i / BACKLOG_BATCH % perTenant(), Job.UNTIMED);
+                add(i / BACKLOG_BATCH % perTenant(), Job.UNTIMED);
             }
             writer.flush();
-            LatencyRecorder onset = loadOthers(writer, workers);
-            LatencyRecorder beside = loadOthers(writer, workers);
+            LatencyRecorder onset = loadOthers(workers);
+            LatencyRecorder beside = loadOthers(workers);
             long left = ledger.pending();
             alone.putInto(line, "alone");
             onset.putInto(line, "onset");
@@ -105,21 +103,20 @@ public final class QueueTenantsCommand extends QueueBenchmark {
         }
     }
 
-    private void createTopics(Admin admin) {
+    private void createTopics() {
         log("creating " + topics + " topics");
-        AdminCalls.createMissing(admin, topics, TOPICS_PER_REQUEST, this::topic);
-        createQueue(admin, AdminCalls.view(VIEW, PREFIX), Map.of());
+        AdminCalls.createMissing(node.adminClient(), topics, TOPICS_PER_REQUEST, this::topic);
+        createQueue(AdminCalls.view(VIEW, PREFIX), Map.of());
     }
 
     /** Returns the records per second, from the first write to the last delivery. */
-    private double deliverFromEveryTopic(LocalCluster node, Admin admin, JobWriter writer)
-            throws IOException, InterruptedException {
+    private double deliverFromEveryTopic() throws IOException, InterruptedException {
         log("delivering one record of each topic");
         try (Workers workers = new Workers(VIEW, ledger, job -> {})) {
-            workers.start(node, admin, 1, Map.of());
+            workers.start(node, 1, Map.of());
             long startNs = System.nanoTime();
             for (int number = 0; number < topics; number++) {
-                add(writer, number, Job.UNTIMED);
+                add(number, Job.UNTIMED);
             }
             writer.flush();
             workers.awaitRecords(ledger::pending);
@@ -127,8 +124,8 @@ public final class QueueTenantsCommand extends QueueBenchmark {
         }
     }
 
-    private LatencyRecorder loadOthers(JobWriter writer, Workers workers) throws IOException, InterruptedException {
-        return workers.measure(writer, rate, seconds, dueNs -> add(writer, random.nextInt(perTenant(), topics), dueNs));
+    private LatencyRecorder loadOthers(Workers workers) throws IOException, InterruptedException {
+        return workers.measure(writer, rate, seconds, dueNs -> add(random.nextInt(perTenant(), topics), dueNs));
     }
 
     private void work() {
@@ -139,7 +136,7 @@ public final class QueueTenantsCommand extends QueueBenchmark {
         }
     }
 
-    private void add(JobWriter writer, int topic, long dueNs) throws IOException, InterruptedException {
+    private void add(int topic, long dueNs) throws IOException, InterruptedException {
         writer.add(topic(topic), 0, ledger.next(topic, dueNs));
     }
 

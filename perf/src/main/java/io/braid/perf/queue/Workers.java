@@ -3,7 +3,7 @@ package io.braid.perf.queue;
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
-import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,13 +41,14 @@ final class Workers implements AutoCloseable {
     }
 
     /** Starts the members, and waits until each has partitions. */
-    void start(LocalCluster node, Admin admin, int count, Map<String, String> properties) {
+    void start(Testbed node, int count, Map<String, String> properties) {
         Map<String, Object> all = new HashMap<>(properties);
         all.putAll(Map.of("bootstrap.servers", node.bootstrap(), "group.id", queue, "enable.metrics.push", "false"));
         for (int i = 0; i < count; i++) {
             driver.start("queue-worker-" + i, () -> work(all));
         }
-        driver.awaitNone("workers have no partitions", STALL, POLL.toMillis(), () -> count - assigned(admin));
+        driver.awaitNone(
+                "workers have no partitions", STALL, POLL.toMillis(), () -> count - assigned(node.adminClient()));
     }
 
     private long assigned(Admin admin) {

@@ -1,27 +1,26 @@
 package io.braid.perf.replay;
 
-import io.braid.perf.measure.BrokerOptions;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.ClusterBenchmark;
+import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options and steps that the replay commands share. */
-abstract class ReplayLoad extends PerfCommand {
-    private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
+abstract class ReplayLoad extends ClusterBenchmark {
     /** The maximum overhead of a record without a key and headers, in a batch of up to 1 MiB. */
     private static final int RECORD_OVERHEAD = 13;
 
     private static final long MAX_ENCODED_BYTES = 256 << 20;
-
-    @Mixin
-    private BrokerOptions cluster;
 
     @Option(
             names = "--limit",
@@ -29,36 +28,45 @@ abstract class ReplayLoad extends PerfCommand {
                     + " files and reads them with sendfile, and use it instead of a broker.")
     private boolean limit;
 
+    @Range(min = JsonValues.MIN_BYTES, max = 1_000_000)
     @Option(names = "--size", paramLabel = "BYTES", description = "Size of each JSON value.")
     int size = 1024;
 
+    @Range(min = 1 << 10, max = 1 << 20)
     @Option(
             names = "--batch",
             paramLabel = "BYTES",
             description = "Batch size before compression, from 1024 to 1048576.")
     private int batchBytes = 128 << 10;
 
+    @Range(max = 64)
     @Option(
             names = "--batches",
             paramLabel = "N",
             description = "Maximum batches per Produce request, one per partition.")
     private int batches = 1;
 
+    @OneOf({"none", "gzip", "snappy", "lz4", "zstd"})
     @Option(names = "--compression", paramLabel = "CODEC", description = "Codec: none, gzip, snappy, lz4 or zstd.")
     private String compression = "none";
 
+    @Range(max = 2_000)
     @Option(names = "--partitions", paramLabel = "N", description = "Partitions, divided among the connections.")
     private int partitions = 16;
 
+    @Range(max = Short.MAX_VALUE)
     @Option(names = "--replicas", paramLabel = "N", description = "Replication factor.")
     private int replicas = 1;
 
+    @Range(max = 64)
     @Option(names = "--connections", paramLabel = "N", description = "Connections per broker.")
     private int connections = 4;
 
+    @Range(max = 86_400)
     @Option(names = "--seconds", description = "Measurement time.")
     int seconds = 10;
 
+    @Range(min = 0, max = 86_400)
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
     int warmUpSeconds = 5;
 
@@ -76,59 +84,54 @@ abstract class ReplayLoad extends PerfCommand {
     void putDetails(ResultLine line) {}
 
     @Override
-    public final Integer call() throws InterruptedException {
+    protected final void run() throws IOException, InterruptedException {
         validate();
-        RequestShape shape = shape();
-        long encodedBytes = (long) partitions * shape.records() * size;
+        long encodedBytes = (long) partitions * shape().records() * size;
         require(
                 encodedBytes <= MAX_ENCODED_BYTES,
                 "one batch per partition needs " + encodedBytes + " bytes, but the limit is " + MAX_ENCODED_BYTES
                         + "; reduce --partitions or --batch");
-        try (Target target = limit ? new LimitTarget(partitions) : new BrokerTarget(cluster, partitions, replicas);
-                Generator generator = new Generator()) {
-            ResultLine line = target.line(workload());
-            List<Assignment> assignments = Assignment.of(target.topic(), target.create(), connections);
+        if (limit) {
+            try (LimitProcess server = new LimitProcess(partitions)) {
+                ResultLine line = new ResultLine(workload()).put("broker", "limit");
+                replay(line, "perf-replay", Collections.nCopies(partitions, server.address()), server.pids());
+            }
+        } else {
+            ResultLine line = line(workload());
+            String topic = createReadyTopic(partitions, replicas);
+            replay(line, topic, AdminCalls.leaders(admin(), topic), cluster.pids());
+        }
+    }
+
+    private void replay(ResultLine line, String topic, List<InetSocketAddress> leaders, List<Long> pids)
+            throws IOException, InterruptedException {
+        try (Generator generator = new Generator()) {
+            RequestShape shape = shape();
+            List<Assignment> assignments = Assignment.of(topic, leaders, connections);
             putSettings(line, shape, assignments.size());
             generator.connect(assignments, shape);
-            UsageWindow.start(target.pids()).stop(); // Loads its classes before the measurement.
+            UsageWindow.start(pids).stop(); // Loads its classes before the measurement.
             warmUp(generator);
             log("measuring");
-            double jitBefore = ProcessStats.jitCpuSeconds(target.pids());
-            UsageWindow window = UsageWindow.start(target.pids());
+            double jitBefore = ProcessStats.jitCpuSeconds(pids);
+            UsageWindow window = UsageWindow.start(pids);
             Traffic traffic = measure(generator);
             UsageWindow.Usage usage = window.stop();
-            double jit = Math.max(0, ProcessStats.jitCpuSeconds(target.pids()) - jitBefore);
+            double jit = Math.max(0, ProcessStats.jitCpuSeconds(pids) - jitBefore);
             putResults(line, traffic, usage);
             line.put("jitPercentOfCpu", 100 * jit / usage.brokerCpuSeconds());
             generator.verifyEndOffsets();
             print(line);
-            return 0;
-        } catch (IOException e) {
-            log(e.getMessage());
-            return 1;
         }
     }
 
     void validate() {
-        requireRange("--size", size, JsonValues.MIN_BYTES, 1_000_000);
-        requireRange("--batch", batchBytes, 1 << 10, 1 << 20);
-        requireRange("--batches", batches, 1, 64);
-        requireRange("--partitions", partitions, 1, 2_000);
-        requireRange("--replicas", replicas, 1, Short.MAX_VALUE);
-        requireRange("--connections", connections, 1, 64);
-        requireRange("--seconds", seconds, 1, 86_400);
-        requireRange("--warm-up", warmUpSeconds, 0, 86_400);
-        require(gb > 0, "--gb must be positive, but is " + gb);
-        require(CODECS.contains(compression), "--compression must be one of " + CODECS + ", but is " + compression);
+
         if (limit) {
             rejectWith("--limit", "--bootstrap", "--command-config", "--broker", "--pid", "--replicas");
         } else {
             require(cluster.brokers().plain(), "replay supports only security.protocol=PLAINTEXT");
         }
-    }
-
-    final void requireRange(String option, int value, int min, int max) {
-        require(value >= min && value <= max, option + " must be from " + min + " to " + max + ", but is " + value);
     }
 
     final void rejectWith(String option, String... others) {

@@ -1,6 +1,7 @@
 package io.braid.perf.replay;
 
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Option;
             "The warm-up and the measurement each end early when they have written --gb."
         })
 final class ReplayProduceCommand extends ReplayLoad {
+    @Range(min = 0, max = 1_000_000)
     @Option(
             names = "--rate",
             paramLabel = "N",
@@ -33,7 +35,7 @@ final class ReplayProduceCommand extends ReplayLoad {
     @Override
     void validate() {
         super.validate();
-        requireRange("--rate", rate, 0, 1_000_000);
+
         if (rate > 0) {
             rejectWith("--rate", "--batch", "--batches");
             long bytes = (long) rate * size * Math.max(seconds, warmUpSeconds);

@@ -1,12 +1,13 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.ReportedMetric;
+import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * One metric of one benchmark case, for the candidate (such as Braid) and the baseline (such as Apache Kafka).
@@ -39,47 +40,24 @@ record Comparison(
      */
     static List<Comparison> of(List<Result> results, Predicate<Result> ours, Predicate<Result> theirs) {
         List<Comparison> all = new ArrayList<>();
-        results.stream()
-                .filter(Result::isMeasurement)
-                .map(Result::caseName)
-                .distinct()
-                .forEach(name -> {
-                    List<Result> lines = results.stream()
-                            .filter(r -> r.caseName().equals(name))
-                            .filter(Result::isMeasurement)
-                            .toList();
+        Results.group(Results.where(results, Result::isMeasurement), Result::caseName)
+                .forEach((name, lines) -> {
                     for (ReportedMetric metric : ReportedMetric.of(lines.get(0).workload())) {
-                        Comparison one = new Comparison(
-                                name,
-                                metric,
-                                sample(lines, ours, metric),
-                                sample(lines, theirs, metric),
-                                roundRatios(lines, ours, theirs, metric));
-                        if (one.ours.isPresent() || one.theirs.isPresent()) {
-                            all.add(one);
+                        List<Double> ratios = new ArrayList<>();
+                        for (List<Result> round :
+                                Results.group(lines, Result::turn).values()) {
+                            ratio(sample(round, ours, metric), sample(round, theirs, metric))
+                                    .ifPresent(ratios::add);
                         }
+                        all.add(new Comparison(
+                                name, metric, sample(lines, ours, metric), sample(lines, theirs, metric), ratios));
                     }
                 });
-        return all;
+        return Results.where(all, one -> one.ours.isPresent() || one.theirs.isPresent());
     }
 
-    private static List<Double> roundRatios(
-            List<Result> lines, Predicate<Result> ours, Predicate<Result> theirs, ReportedMetric metric) {
-        List<Double> ratios = new ArrayList<>();
-        for (List<Result> round :
-                lines.stream().collect(Collectors.groupingBy(Result::turn)).values()) {
-            ratio(sample(round, ours, metric), sample(round, theirs, metric)).ifPresent(ratios::add);
-        }
-        return ratios;
-    }
-
-    static Optional<Sample> sample(List<Result> lines, Predicate<Result> which, ReportedMetric metric) {
-        return Sample.of(lines.stream()
-                .filter(which)
-                .map(metric::valueIn)
-                .filter(OptionalDouble::isPresent)
-                .map(OptionalDouble::getAsDouble)
-                .toList());
+    private static Optional<Sample> sample(List<Result> lines, Predicate<Result> which, ReportedMetric metric) {
+        return metric.sample(Results.where(lines, which));
     }
 
     /** Returns the candidate's median divided by the baseline's, or empty if that is undefined. */
@@ -106,7 +84,7 @@ record Comparison(
     }
 
     private boolean isBetter(double ratio) {
-        return metric.better() == ReportedMetric.Better.HIGHER ? ratio > 1 : ratio < 1;
+        return metric.higherIsBetter() ? ratio > 1 : ratio < 1;
     }
 
     /** Returns whether the baseline has the better median, however small the difference is. */

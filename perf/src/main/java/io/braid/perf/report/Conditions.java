@@ -2,6 +2,7 @@ package io.braid.perf.report;
 
 import io.braid.perf.measure.IdleMachine;
 import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,13 +35,13 @@ record Conditions(List<Result> results) {
         if (measurements().anyMatch(line -> plannedSeconds(line).orElse(MIN_SECONDS) < MIN_SECONDS)) {
             flaws.add("rounds are shorter than " + MIN_SECONDS + " s");
         }
-        if (measurements().anyMatch(line -> line.text("quick").equals("true"))) {
+        if (measurements().anyMatch(line -> line.string("quick").equals("true"))) {
             flaws.add("the loads are reduced");
         }
         if (measurements().anyMatch(Conditions::busy)) {
             flaws.add("some rounds started on a busy machine");
         }
-        if (ofKind("machine").map(line -> line.text("Braid")).distinct().count() > 1) {
+        if (ofKind("machine").map(line -> line.string("Braid")).distinct().count() > 1) {
             flaws.add("the files come from different commits");
         }
         return flaws.isEmpty()
@@ -50,25 +51,20 @@ record Conditions(List<Result> results) {
 
     void appendTo(Markdown page) {
         page.heading(2, "Conditions");
-        ofKind("machine")
-                .forEach(machine -> page.table(
-                        List.of("Property", "Value"),
-                        machine.members().keySet().stream()
-                                .filter(name -> !name.equals("workload"))
-                                .map(name -> List.of(name.equals("at") ? "start" : name, machine.text(name)))
-                                .toList()));
-        List<List<String>> settings = results.stream()
+        ofKind("machine").forEach(machine -> {
+            Table facts = new Table("Property", "Value");
+            machine.fields().keySet().stream()
+                    .filter(name -> !name.equals("workload"))
+                    .forEach(name -> facts.row(name.equals("at") ? "start" : name, machine.string(name)));
+            page.table(facts);
+        });
+        Table settings = new Table("Nodes", "Settings other than the defaults");
+        results.stream()
                 .filter(line -> !line.texts("settings").isEmpty())
-                .map(line -> List.of(
-                        line.workload().equals("settings")
-                                ? line.text("name")
-                                : line.workload() + " on " + line.subject(),
-                        "`" + String.join(" ", line.texts("settings")) + "`"))
+                .map(line -> List.of(nodes(line), "`" + String.join(" ", line.texts("settings")) + "`"))
                 .distinct()
-                .toList();
-        if (!settings.isEmpty()) {
-            page.table(List.of("Nodes", "Settings other than the defaults"), settings);
-        }
+                .forEach(row -> settings.row(row.stream()));
+        page.table(settings);
         page.paragraph(
                 """
                 Both brokers acknowledge writes from the page cache. Braid fsyncs in the background from the start, whereas Kafka
@@ -77,12 +73,12 @@ record Conditions(List<Result> results) {
                 page,
                 "These attempts failed. A resumed run repeats them:",
                 line -> line.workload().equals("failed"),
-                line -> line.text("problem"));
+                line -> line.string("problem"));
         note(
                 page,
                 "The broker did not complete these rounds:",
-                line -> !line.text("stopped").isEmpty(),
-                line -> line.text("stopped"));
+                line -> !line.string("stopped").isEmpty(),
+                line -> line.string("stopped"));
         note(
                 page,
                 "These rounds started while other processes used the CPU:",
@@ -96,15 +92,19 @@ record Conditions(List<Result> results) {
         note(
                 page,
                 "The JIT compiler was still busy in these rounds:",
-                line -> line.number("jitPercentOfCpu").orElse(0) > WARM_JIT_PERCENT,
+                line -> line.number("jitPercentOfCpu") > WARM_JIT_PERCENT,
                 line -> number(line, "jitPercentOfCpu") + "% of the server's CPU time");
+    }
+
+    private static String nodes(Result line) {
+        return line.workload().equals("settings") ? line.string("name") : line.workload() + " on " + line.subject();
     }
 
     private void note(Markdown page, String introduction, Predicate<Result> applies, Function<Result, String> detail) {
         List<String> items = results.stream()
                 .filter(applies)
                 .map(line -> "`" + line.caseName() + "`, " + line.subject() + ", round "
-                        + (int) line.number("round").orElse(1) + ": " + detail.apply(line))
+                        + line.fields().getOrDefault("round", 1) + ": " + detail.apply(line))
                 .toList();
         if (!items.isEmpty()) {
             page.paragraph(introduction).list(items);
@@ -113,21 +113,21 @@ record Conditions(List<Result> results) {
 
     /** Uses the load before the round, because the load during it includes the kernel's work for the broker. */
     private static boolean busy(Result line) {
-        return line.number("otherCpuPercentBefore").orElse(0) >= IdleMachine.BUSY_PERCENT;
+        return line.number("otherCpuPercentBefore") >= IdleMachine.BUSY_PERCENT;
     }
 
     private static boolean endedEarly(Result line) {
         return line.workload().equals("replay-produce")
-                && line.number("seconds").orElse(0) < plannedSeconds(line).orElse(0);
+                && line.number("seconds") < plannedSeconds(line).orElse(0);
     }
 
     private static Optional<Integer> plannedSeconds(Result line) {
-        Matcher option = SECONDS.matcher(line.text("command"));
+        Matcher option = SECONDS.matcher(line.string("command"));
         return option.find() ? Optional.of(Integer.parseInt(option.group(1))) : Optional.empty();
     }
 
     private static String number(Result line, String field) {
-        return Sample.number(line.number(field).orElseThrow());
+        return Sample.number(line.number(field));
     }
 
     private Stream<Result> measurements() {

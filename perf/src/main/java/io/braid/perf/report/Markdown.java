@@ -1,5 +1,6 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.Table;
 import java.util.List;
 
 /** Builds a Markdown page. Owned by one thread. */
@@ -19,27 +20,13 @@ final class Markdown {
         return line("");
     }
 
-    /** Appends a table, padding or truncating each row to the width of the head. */
-    Markdown table(List<String> head, List<List<String>> rows) {
-        row(head, head.size());
-        line("|" + "---|".repeat(head.size()));
-        rows.forEach(row -> row(row, head.size()));
-        return line("");
+    Markdown table(Table table) {
+        return table.isEmpty() ? this : paragraph(table.markdown());
     }
 
     Markdown code(List<String> lines) {
         lines.forEach(one -> line("    " + one));
         return lines.isEmpty() ? this : line("");
-    }
-
-    private void row(List<String> cells, int width) {
-        StringBuilder row = new StringBuilder("|");
-        for (int i = 0; i < width; i++) {
-            row.append(' ')
-                    .append(i < cells.size() ? cells.get(i).replace("|", "\\|").replace('\n', ' ') : "")
-                    .append(" |");
-        }
-        line(row.toString());
     }
 
     private Markdown line(String one) {

@@ -1,13 +1,14 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.ReportedMetric;
+import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
+import io.braid.perf.measure.Table;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Renders the page of a comparison: a summary, the charts, the conditions, and every round. Pure.
@@ -18,6 +19,10 @@ import java.util.stream.IntStream;
  */
 record Report(List<Result> results, Map<String, String> charts, String link) {
     private static final int MAIN_METRICS = 2;
+
+    /** Describes the conditions of a round, and is not compared. */
+    private static final ReportedMetric OTHER_CPU =
+            new ReportedMetric("otherCpuPercent", false, 1, "other CPU, % of a core");
 
     String text() {
         Conditions conditions = new Conditions(results);
@@ -42,20 +47,21 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
                 producers and consumers use kafka-clients. Sizes are before compression. At full speed, latency is mostly time in
                 the client's buffer. *Other CPU* includes the kernel's disk writes, and time that the host withheld from a virtual
                 machine. The server `limit`, if measured, only appends to files and reads them.""");
-        group(results.stream().filter(Result::isMeasurement).toList(), Result::caseName)
+        Results.group(results.stream().filter(Result::isMeasurement).toList(), Result::caseName)
                 .forEach((name, lines) -> rounds(page.heading(3, name), lines));
         return page.text();
     }
 
     private void summary(Markdown page) {
-        List<List<String>> rows = new ArrayList<>();
+        Table rows =
+                new Table("Workload", "Metric", "Braid", "Kafka", "Braid / Kafka", "Rounds that Braid won", "Better");
         List<Comparison> all = Comparison.of(results, Side.BRAID::is, Side.KAFKA::is).stream()
                 .filter(one -> one.ratio().isPresent())
                 .toList();
-        for (List<Comparison> metrics : group(all, Comparison::name).values()) {
+        for (List<Comparison> metrics : Results.group(all, Comparison::name).values()) {
             for (int i = 0; i < metrics.size(); i++) {
                 if (i < MAIN_METRICS || metrics.get(i).baselineWins()) {
-                    rows.add(summaryRow(metrics.get(i), i == 0));
+                    addRow(rows, metrics.get(i), i == 0);
                 }
             }
         }
@@ -65,26 +71,17 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
                             """
                     The table has the medians of each workload's main metrics, and of **every metric in which Kafka's median is
                     better**, with the ratio in bold. Medians within 5% of each other, or rounds whose ranges overlap, are a tie.""")
-                    .table(
-                            List.of(
-                                    "Workload",
-                                    "Metric",
-                                    "Braid",
-                                    "Kafka",
-                                    "Braid / Kafka",
-                                    "Rounds that Braid won",
-                                    "Better"),
-                            rows);
+                    .table(rows);
         }
     }
 
-    private static List<String> summaryRow(Comparison one, boolean named) {
+    private static void addRow(Table summary, Comparison one, boolean named) {
         String anchor = one.name().replaceAll("[(),]", "").replace(' ', '-');
-        return List.of(
+        summary.row(
                 named ? "[" + one.name() + "](#" + anchor + ")" : "",
                 one.metric().title(),
-                median(one.ours().orElseThrow()),
-                median(one.theirs().orElseThrow()),
+                one.ours().orElseThrow().median(),
+                one.theirs().orElseThrow().median(),
                 one.baselineWins() ? "**" + one.ratioText() + "**" : one.ratioText(),
                 one.roundsText(),
                 switch (one.verdict()) {
@@ -99,7 +96,7 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
     private static void rounds(Markdown page, List<Result> lines) {
         page.paragraph("Load: " + lines.get(0).title() + ".");
         page.code(lines.stream()
-                .map(line -> line.text("command"))
+                .map(line -> line.string("command"))
                 .filter(command -> !command.isEmpty())
                 .distinct()
                 .toList());
@@ -108,37 +105,26 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
                 .map(Result::turn)
                 .distinct()
                 .toList();
-        List<String> head = new ArrayList<>(List.of("Metric", "Server", "Median"));
-        IntStream.rangeClosed(1, turns.size()).forEach(round -> head.add("Round " + round));
+        Stream<String> rounds = IntStream.rangeClosed(1, turns.size()).mapToObj(round -> "Round " + round);
         List<ReportedMetric> metrics =
                 new ArrayList<>(ReportedMetric.of(lines.get(0).workload()));
-        metrics.add(ReportedMetric.OTHER_CPU);
-        List<List<String>> rows = new ArrayList<>();
+        metrics.add(OTHER_CPU);
+        Table rows = new Table("Metric", "Server", "Median", rounds);
         for (ReportedMetric metric : metrics) {
-            group(lines, Result::subject).forEach((subject, own) -> {
+            Results.group(lines, Result::subject).forEach((subject, own) -> {
                 String median = cell(own, metric);
                 if (!median.isEmpty()) {
-                    Map<String, List<Result>> byTurn = group(own, Result::turn);
-                    List<String> row = new ArrayList<>(List.of(metric.title(), subject, median));
-                    turns.forEach(turn -> row.add(cell(byTurn.getOrDefault(turn, List.of()), metric)));
-                    rows.add(row);
+                    Map<String, List<Result>> byTurn = Results.group(own, Result::turn);
+                    Stream<String> cells =
+                            turns.stream().map(turn -> cell(byTurn.getOrDefault(turn, List.of()), metric));
+                    rows.row(metric.title(), subject, median, cells);
                 }
             });
         }
-        page.table(head, rows);
+        page.table(rows);
     }
 
     private static String cell(List<Result> lines, ReportedMetric metric) {
-        return Comparison.sample(lines, line -> true, metric)
-                .map(Report::median)
-                .orElse("");
-    }
-
-    private static String median(Sample sample) {
-        return Sample.number(sample.median());
-    }
-
-    private static <T> Map<String, List<T>> group(List<T> items, Function<T, String> key) {
-        return items.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+        return metric.sample(lines).map(Sample::median).map(Sample::number).orElse("");
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.perf.report;
 
 import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Results;
 import io.braid.perf.plot.BarPlot;
 import io.braid.perf.plot.Plot;
 import io.braid.perf.plot.PlotFiles;
@@ -43,7 +44,7 @@ public final class ReportCommand extends PerfCommand {
     public Integer call() throws IOException {
         List<Result> results = new ArrayList<>();
         for (Path file : files) {
-            results.addAll(Result.read(file));
+            Results.read(file).forEach(line -> results.add(new Result(line.fields())));
         }
         if (results.stream().noneMatch(Result::isMeasurement)) {
             err().println("report: no measurements in " + names(files));

@@ -12,6 +12,7 @@ import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,45 +41,22 @@ final class RoutingCluster implements AutoCloseable {
 
     private final LocalCluster nodes;
     private final int partitions;
-    /** Additional start arguments per node. */
-    private final Map<Integer, List<String>> more;
+
+    /** Whether a fourth node is the only controller, so that it can fail independently. */
+    private final boolean separateController;
 
     private Admin admin;
     private LoadTopics topics;
     private Map<Integer, List<Integer>> partitionsByShard = Map.of();
 
-    private RoutingCluster(int partitions, LocalCluster nodes, Map<Integer, List<String>> more) {
+    RoutingCluster(Path directory, String heap, int partitions, boolean separateController) throws IOException {
         this.partitions = partitions;
-        this.nodes = nodes.killOnExit();
-        this.more = more;
-    }
-
-    /**
-     * Creates three combined broker and controller nodes.
-     *
-     * @param directory the directory for data and logs
-     */
-    static RoutingCluster of(Path directory, String heap, int partitions) throws IOException {
-        return new RoutingCluster(
-                partitions, BraidNodes.withGateways(setup(directory, NODES, heap), Ports.free(NODES)), Map.of());
-    }
-
-    /** Creates three brokers and a separate controller, which can fail independently. */
-    static RoutingCluster withSeparateController(Path directory, String heap, int partitions) throws IOException {
-        Ports ports = Ports.free(CONTROLLER);
-        String voters = "controller.quorum.voters=" + BraidNodes.voters(ports, List.of(CONTROLLER));
-        Map<Integer, List<String>> more = new HashMap<>();
-        for (int node = 1; node <= CONTROLLER; node++) {
-            String role = node == CONTROLLER ? "controller" : "broker";
-            more.put(node, List.of("--set", "process.roles=" + role, "--set", voters));
-        }
-        return new RoutingCluster(partitions, BraidNodes.withGateways(setup(directory, CONTROLLER, heap), ports), more);
-    }
-
-    private static BraidNodes.Setup setup(Path directory, int nodes, String heap) throws IOException {
-        // Leaders must change only on request.
-        return new BraidNodes.Setup(
-                BraidNodes.command(), directory, nodes, heap, Map.of("auto.leader.rebalance.enable", "false"));
+        this.separateController = separateController;
+        int count = separateController ? CONTROLLER : NODES;
+        Map<String, String> settings =
+                Map.of("auto.leader.rebalance.enable", "false"); // Leaders must change only on request.
+        var setup = new BraidNodes.Setup(BraidNodes.command(), directory, count, heap, settings);
+        nodes = new Testbed(BraidNodes.withGateways(setup, Ports.free(count)));
     }
 
     /** Starts the nodes, creates the topic and determines the shard of each partition. */
@@ -86,9 +64,7 @@ final class RoutingCluster implements AutoCloseable {
         for (int node = 1; node <= nodes.size(); node++) {
             launch(node);
         }
-        for (int node = 1; node <= nodes.size(); node++) {
-            nodes.requireReady(node, START);
-        }
+        nodes.start(); // Only waits, because the nodes are running.
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", "braid-perf-admin"));
         topics = new LoadTopics("routing", partitions, partitions, NODES);
         topics.createReady(admin, Brokers.at(bootstrap()));
@@ -96,7 +72,9 @@ final class RoutingCluster implements AutoCloseable {
     }
 
     private void launch(int node) throws IOException {
-        nodes.launch(node, more.getOrDefault(node, List.of()));
+        String role = "process.roles=" + (node == CONTROLLER ? "controller" : "broker");
+        String voters = "controller.quorum.voters=" + BraidNodes.voters(nodes.ports(), List.of(CONTROLLER));
+        nodes.launch(node, separateController ? List.of("--set", role, "--set", voters) : List.of());
     }
 
     private Map<Integer, List<Integer>> partitionsByShard() {

@@ -1,10 +1,11 @@
 package io.braid.perf.routing;
 
 import io.braid.client.producer.Producer;
-import io.braid.perf.routing.RoutingClient.Load;
+import io.braid.perf.measure.Acknowledgments;
+import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.Range;
+import io.braid.perf.measure.ResultLine;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,7 @@ public final class RoutingCommand extends RoutingExperiment {
     @Option(names = "--changes", paramLabel = "N", description = "Elections or node restarts per mode.")
     private int changes = 60;
 
+    @Range(min = 0)
     @Option(names = "--pause-ms", description = "Pause after each change.")
     private long pauseMs = 300;
 
@@ -53,15 +55,12 @@ public final class RoutingCommand extends RoutingExperiment {
     @Option(names = "--rate", description = "Records per second.")
     private int rate = 2_000;
 
+    @Range(min = 0)
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time per mode.")
     private int warmUpSeconds = 10;
 
     @Override
-    boolean run(Path directory) throws IOException, InterruptedException {
-        require(changes >= 1 && partitions >= 1 && rate >= 1, "--changes, --partitions and --rate must be at least 1");
-        require(
-                pauseMs >= 0 && intervalMs >= 1 && warmUpSeconds >= 0 && size >= 0,
-                "--pause-ms, --warm-up and --size must be at least 0, and --interval-ms at least 1");
+    protected void run() throws Exception {
         List<RoutingMode> chosen = ways.stream()
                 .map(way -> choose(
                         way.toLowerCase(Locale.ROOT),
@@ -70,25 +69,19 @@ public final class RoutingCommand extends RoutingExperiment {
                 .toList();
         LeaderChangeKind how =
                 choose(kind.toLowerCase(Locale.ROOT), LeaderChangeKind::text, List.of(LeaderChangeKind.values()));
-        List<RoutingComparison> results = new ArrayList<>();
-        try (RoutingCluster cluster = RoutingCluster.of(directory, heap, partitions)) {
-            log("starting three nodes");
-            cluster.start();
-            for (int i = 0; i < chosen.size(); i++) {
-                results.add(run(cluster, chosen.get(i), how, i + 1));
-            }
+        List<ResultLine> results = new ArrayList<>();
+        startCluster(false);
+        for (RoutingMode way : chosen) {
+            results.add(measure(way, how, results.size() + 1));
         }
-        err().println(RoutingComparison.tableHead());
-        results.forEach(result -> err().println(result.tableRow()));
-        return results.stream().allMatch(RoutingComparison::good);
+        err().println(table("routing table", "way", results));
     }
 
-    private RoutingComparison run(RoutingCluster cluster, RoutingMode way, LeaderChangeKind how, int turn)
-            throws IOException, InterruptedException {
-        log("" + way.text() + ", " + changes + " x " + how.text());
+    private ResultLine measure(RoutingMode way, LeaderChangeKind how, int turn) throws Exception {
+        log(way.text() + ", " + changes + " x " + how.text());
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         EpochArrivalTimes arrivals = new EpochArrivalTimes(cluster.topic(), partitions);
-        Producer<byte[], byte[]> producer = RoutingClient.builder(cluster, way, client -> {
+        Producer<byte[], byte[]> producer = builder(way, client -> {
                     client.routingListener(arrivals);
                     if (way == RoutingMode.PERIODIC) {
                         client.metadataMaxAge(Duration.ofMillis(intervalMs));
@@ -98,12 +91,12 @@ public final class RoutingCommand extends RoutingExperiment {
                 .build();
         DoubleSupplier retries = () -> registry.counter("braid.producer.retries", "client.id", "routing-" + way.text())
                 .count();
-        Load load = new Load(partitions, rate, size);
+
         List<LeaderChange> observed = new ArrayList<>();
         AtomicLong retried = new AtomicLong();
-        SteadyLoad sent;
-        try (RoutingClient client = new RoutingClient(cluster, load, producer)) {
-            sent = client.during(() -> {
+        Acknowledgments sent;
+        try (LoadProducer client = LoadProducer.of(producer)) {
+            sent = sendDuring(client, rate, () -> {
                 TimeUnit.SECONDS.sleep(warmUpSeconds);
                 double retriesBefore = retries.getAsDouble();
                 long fromMs = System.currentTimeMillis();
@@ -116,8 +109,10 @@ public final class RoutingCommand extends RoutingExperiment {
         }
         RoutingComparison comparison =
                 new RoutingComparison(way, observed, arrivals, sent, how.aroundMs(), retried.get());
-        print(comparison.put(
-                line(load).put("kind", how.text()).put("intervalMs", way == RoutingMode.PERIODIC ? intervalMs : 0)));
-        return comparison;
+        ResultLine line =
+                line(rate).put("kind", how.text()).put("intervalMs", way == RoutingMode.PERIODIC ? intervalMs : 0);
+        print(comparison.put(line));
+        check(comparison.good());
+        return line;
     }
 }

@@ -1,12 +1,16 @@
 package io.braid.perf.routing;
 
-import io.braid.perf.routing.RoutingClient.Load;
-import io.braid.perf.routing.StrategyResult.Quiet;
+import io.braid.client.producer.ProducerRecord;
+import io.braid.perf.measure.Acknowledgments;
+import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,6 +24,11 @@ import picocli.CommandLine.Option;
                     + " and a table to standard error."
         })
 final class StrategiesCommand extends RoutingExperiment {
+    private static final int VICTIM = RoutingCluster.NODES; // Not the gateway node.
+    private static final long OUTAGE_MS = 5_000;
+    private static final int BATCH_BYTES = 128 << 10;
+    private static final int REQUEST_BYTES = 1 << 20;
+
     @Option(
             names = "--only",
             paramLabel = "direct|watch|gateway,...",
@@ -38,35 +47,95 @@ final class StrategiesCommand extends RoutingExperiment {
     private int rate = 500;
 
     @Override
-    boolean run(Path directory) throws IOException, InterruptedException {
-        require(
-                seconds >= 1 && turns >= 1 && partitions >= 1 && rate >= 1 && size >= 1,
-                "--seconds, --turns, --partitions, --rate and --size must be at least 1");
+    protected void run() throws Exception {
+        require(size >= 1, "--size must be at least 1");
+        List<RoutingMode> known = List.of(RoutingMode.ERROR, RoutingMode.WATCH, RoutingMode.GATEWAY);
         List<RoutingMode> chosen = only.stream()
-                .map(name -> choose(
-                        name,
-                        RoutingMode::strategy,
-                        List.of(RoutingMode.ERROR, RoutingMode.WATCH, RoutingMode.GATEWAY)))
+                .map(name -> choose(name, RoutingMode::strategy, known))
                 .toList();
-        List<StrategyResult> results = new ArrayList<>();
-        try (RoutingCluster cluster = RoutingCluster.withSeparateController(directory, heap, partitions)) {
-            log("starting three brokers and a controller");
-            cluster.start();
-            cluster.prefer(FailureRun.VICTIM - 1);
-            cluster.electAll();
-            log("healthy cluster");
-            Load load = new Load(partitions, rate, size);
-            Map<RoutingMode, Quiet> quiet = new HealthyClusterRun(cluster, load, seconds, turns).measure(chosen);
-            for (RoutingMode strategy : chosen) {
-                log("" + strategy.strategy() + ", with node failures");
-                StrategyResult figures = new StrategyResult(
-                        strategy, quiet.get(strategy), new FailureRun(cluster, strategy, load).run());
-                results.add(figures);
-                print(figures.put(line(load)));
+        startCluster(true);
+        moveLeadersTo(VICTIM);
+        log("healthy cluster");
+        List<ResultLine> healthy = Results.alternate(chosen, turns, (strategy, turn) -> measureHealthy(strategy));
+        List<ResultLine> results = new ArrayList<>();
+        for (RoutingMode strategy : chosen) {
+            ResultLine line = line(rate).put("strategy", strategy.strategy());
+            for (String field : List.of("p50Ms", "p99Ms", "cpuMicrosPerRequest", "mbPerS")) {
+                line.put(field, Results.median(Results.where(healthy, "workload", strategy.strategy()), field));
             }
+            measureFailures(strategy, line);
+            print(line);
+            results.add(line);
         }
-        err().println(StrategyResult.tableHead());
-        results.forEach(result -> err().println(result.tableRow()));
-        return results.stream().allMatch(StrategyResult::good);
+        err().println(table("strategies table", "strategy", results));
+    }
+    /** Measures the throughput of large batches, and then the latency and broker CPU time of single records. */
+    private ResultLine measureHealthy(RoutingMode strategy) throws Exception {
+        ResultLine line = new ResultLine(strategy.strategy()).put("mbPerS", mbPerS(strategy));
+        try (LoadProducer producer =
+                LoadProducer.of(builder(strategy, client -> {}).build())) {
+            sendDuring(
+                    producer,
+                    rate,
+                    () -> TimeUnit.SECONDS.sleep(1)); // Connect, and let the brokers finish the bulk load.
+            double cpuBefore = cluster.cpuSeconds();
+            double[] ms = sendDuring(producer, rate, () -> TimeUnit.SECONDS.sleep(seconds))
+                    .ascendingMs();
+            return line.put("cpuMicrosPerRequest", (cluster.cpuSeconds() - cpuBefore) * 1e6 / Math.max(1, ms.length))
+                    .put("p50Ms", RoutingComparison.percentile(ms, 50))
+                    .put("p99Ms", RoutingComparison.percentile(ms, 99));
+        }
+    }
+    /** Returns the throughput from the first send to the last acknowledgment. */
+    private double mbPerS(RoutingMode strategy) {
+        byte[] value = new byte[size];
+        try (var producer = builder(strategy, client -> {})
+                .batchBytes(BATCH_BYTES)
+                .maxRequestBytes(REQUEST_BYTES)
+                .linger(Duration.ofMillis(5))
+                .build()) {
+            long startNs = System.nanoTime();
+            long records = 0;
+            while (System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(seconds)) {
+                int partition = (int) (records++ % partitions);
+                var unused = producer.send(new ProducerRecord<>(cluster.topic(), partition, null, value));
+            }
+            producer.flush();
+            return records * size * 1e3 / (System.nanoTime() - startNs);
+        }
+    }
+    /** Runs the failure scenarios. The cluster is healthy before and after. */
+    private void measureFailures(RoutingMode strategy, ResultLine line) throws Exception {
+        log(strategy.strategy() + ", with node failures");
+        moveLeadersTo(VICTIM); // Its failure then affects every record.
+        try (LoadProducer producer =
+                LoadProducer.of(builder(strategy, client -> {}).build())) {
+            sendDuring(producer, rate, () -> TimeUnit.SECONDS.sleep(1));
+            measureEvent("killed", producer, line, () -> {
+                cluster.kill(VICTIM);
+                TimeUnit.MILLISECONDS.sleep(OUTAGE_MS);
+            });
+            cluster.restart(VICTIM);
+            cluster.electAll();
+            measureEvent("restarted", producer, line, () -> {
+                cluster.stop(VICTIM);
+                cluster.restart(VICTIM);
+            });
+            measureEvent("alone", producer, line, () -> cluster.killControllerFor(OUTAGE_MS));
+            moveLeadersTo(VICTIM - 1); // The producer is idle, so its metadata becomes stale.
+            measureEvent("oldMap", producer, line, () -> TimeUnit.SECONDS.sleep(1));
+        }
+    }
+
+    private void measureEvent(String name, LoadProducer producer, ResultLine line, Driver.Task event) throws Exception {
+        Acknowledgments sent = sendDuring(producer, rate, event);
+        line.put(name + "Failed", sent.failed())
+                .put(name + "LongestMs", RoutingComparison.percentile(sent.ascendingMs(), 100));
+        check(sent.failed() == 0);
+    }
+
+    private void moveLeadersTo(int node) throws IOException, InterruptedException {
+        cluster.prefer(node - 1);
+        cluster.electAll();
     }
 }

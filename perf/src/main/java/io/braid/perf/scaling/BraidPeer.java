@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -22,7 +23,7 @@ record BraidPeer(NodeOptions options) implements Peer {
 
     @Override
     public LocalCluster node(Setup setup) throws IOException, InterruptedException {
-        return options.cluster(setup.directory(), 1);
+        return options.braid(setup.directory(), 1, Map.of()).keepData(true);
     }
 
     @Override

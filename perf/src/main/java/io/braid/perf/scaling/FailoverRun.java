@@ -1,15 +1,14 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.FixedSchedule;
-import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.measure.SteadyLoad;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,8 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,7 +25,7 @@ import org.apache.kafka.clients.admin.Admin;
  * Kills one or two of three nodes while some partitions are under a steady load and many others are idle. Measures the
  * write pause of each loaded partition and, if the nodes are restarted, their recovery time. Owned by one thread.
  */
-final class FailoverRun {
+record FailoverRun(Testbed nodes, FailoverOptions plan, Consumer<String> progress) {
     private static final int REPLICAS = 3;
     private static final int BATCH_BYTES = 4096;
     private static final long BUFFER_BYTES = 256L << 20;
@@ -38,77 +35,39 @@ final class FailoverRun {
     private static final Map<String, String> SHORT_TIMEOUT = Map.of("request.timeout.ms", "1000");
 
     private static final int VALUE_BYTES = 100;
-    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /**
-     * The parameters of a run.
-     *
-     * @param loaded the number of partitions under load
-     * @param rate the total records per second
-     * @param beforeSeconds the load duration before the kill
-     * @param afterSeconds the load duration after the kill
-     * @param kills the number of nodes killed together
-     * @param downSeconds the delay before the restart, or 0 for no restart
-     * @param silent whether to suspend the nodes instead of killing them
-     */
-    record Plan(
-            int loaded,
-            int rate,
-            int beforeSeconds,
-            int afterSeconds,
-            int perTopic,
-            int kills,
-            boolean killsController,
-            int downSeconds,
-            boolean silent) {}
-
-    private final LocalCluster nodes;
-    private final ClientKind client;
-    private final Plan plan;
-    private final Consumer<String> progress;
-
-    /** Requires three running nodes without topics. */
-    FailoverRun(LocalCluster nodes, ClientKind client, Plan plan, Consumer<String> progress) {
-        this.nodes = nodes;
-        this.client = client;
-        this.plan = plan;
-        this.progress = progress;
-    }
 
     /**
      * Creates the topics, runs the load, kills the nodes and adds the results to the line.
      *
      * @param partitions the number of idle partitions, which may be 0
      */
-    Void run(int partitions, ResultLine line) throws Exception {
-        LoadTopics topic = new LoadTopics("failover", plan.loaded(), plan.loaded(), REPLICAS);
-        try (Admin admin = nodes.brokers().admin()) {
-            if (partitions > 0) {
-                LoadTopics idle = new LoadTopics("idle", partitions, plan.perTopic(), REPLICAS);
-                idle.create(admin, created -> progress.accept(created + " partitions created"));
-                Probe.run(nodes.bootstrap(), List.of(idle), 100, TIMEOUT, new Random(1));
-            }
-            topic.createReady(admin, Brokers.at(nodes.bootstrap()));
-            Map<Integer, Integer> leaders = new HashMap<>();
-            AdminCalls.partitions(admin, topic.topic(0))
-                    .forEach(info -> leaders.put(info.partition(), info.leader().id()));
-            int controller = AdminCalls.activeController(admin);
-            int victim = plan.killsController() ? controller : victim(leaders, controller);
-            line.put("loadedPartitions", plan.loaded())
-                    .put("replicas", REPLICAS)
-                    .put("rate", plan.rate())
-                    .put(
-                            "victimLed",
-                            leaders.values().stream().filter(id -> id == victim).count())
-                    .put("silent", plan.silent())
-                    .put("victimIsController", victim == controller);
-            long records = MetadataProbe.logEnd(admin);
-            load(topic, leaders, victims(victim, nodes.size(), plan.kills()), line);
-            if (plan.downSeconds() > 0) {
-                line.put("metadataRecords", MetadataProbe.logEnd(admin) - records);
-            }
+    void run(int partitions, int perTopic, ResultLine line) throws Exception {
+        LoadTopics topic = new LoadTopics("failover", plan.loaded, plan.loaded, REPLICAS);
+        Admin admin = nodes.adminClient();
+        if (partitions > 0) {
+            LoadTopics idle = new LoadTopics("idle", partitions, perTopic, REPLICAS);
+            idle.create(admin, created -> progress.accept(created + " partitions created"));
+            Probe.run(nodes.brokers(), List.of(idle), 100, TIMEOUT, new Random(1));
         }
-        return null;
+        topic.createReady(admin, nodes.brokers());
+        Map<Integer, Integer> leaders = new HashMap<>();
+        AdminCalls.partitions(admin, topic.topic(0))
+                .forEach(info -> leaders.put(info.partition(), info.leader().id()));
+        int controller = AdminCalls.activeController(admin);
+        int victim = plan.killsController ? controller : victim(leaders, controller);
+        line.put("loadedPartitions", plan.loaded)
+                .put("replicas", REPLICAS)
+                .put("rate", plan.rate)
+                .put(
+                        "victimLed",
+                        leaders.values().stream().filter(id -> id == victim).count())
+                .put("silent", plan.silent)
+                .put("victimIsController", victim == controller);
+        long records = MetadataProbe.logEnd(admin);
+        load(topic, leaders, victims(victim, nodes.size(), plan.kills), line);
+        if (plan.downSeconds > 0) {
+            line.put("metadataRecords", MetadataProbe.logEnd(admin) - records);
+        }
     }
 
     /** Returns {@code count} consecutive node ids starting at {@code first}, wrapping around. */
@@ -135,84 +94,40 @@ final class FailoverRun {
 
     private void load(LoadTopics topic, Map<Integer, Integer> leaders, List<Integer> victims, ResultLine line)
             throws InterruptedException, IOException {
-        AckGaps gaps = new AckGaps(plan.loaded());
-        FirstWrites writes = new FirstWrites(plan.loaded());
-        LatencyRecorder steady = new LatencyRecorder();
-        AtomicLong failed = new AtomicLong();
-        byte[] value = new byte[VALUE_BYTES];
-        long sent = 0;
-        long endNs;
+        ProducerSettings settings = ProducerSettings.of(nodes.brokers())
+                .with("client.id", "braid-perf-failover")
+                .with("batch.size", BATCH_BYTES)
+                .with("buffer.memory", BUFFER_BYTES)
+                .with(plan.silent ? SHORT_TIMEOUT : Map.of())
+                .withTimeouts(TIMEOUT);
         try (Outage outage = new Outage(nodes, victims);
-                LoadProducer producer = client.producer(settings())) {
-            FixedSchedule schedule = new FixedSchedule(System.nanoTime(), plan.rate());
-            long killNs = schedule.startNs() + plan.beforeSeconds() * SECOND_NS;
-            long steadyNs = schedule.startNs() + plan.beforeSeconds() * SECOND_NS / 2;
-            endNs = killNs + plan.afterSeconds() * SECOND_NS;
-            long backNs = plan.downSeconds() > 0 ? killNs + plan.downSeconds() * SECOND_NS : Long.MAX_VALUE;
-            boolean killed = false;
-            boolean back = false;
-            for (long dueNs = schedule.await(0); dueNs - endNs < 0; dueNs = schedule.await(++sent)) {
-                if (!killed && dueNs - killNs >= 0) {
-                    gaps.countFrom(System.nanoTime());
-                    outage.begin(plan.silent());
-                    killed = true;
-                    progress.accept((plan.silent() ? "suspended nodes " : "killed nodes ") + victims);
-                }
-                if (!back && backNs != Long.MAX_VALUE && dueNs - backNs >= 0) {
-                    outage.end(TIMEOUT);
-                    writes.begin();
-                    back = true;
-                    progress.accept("restarted the killed nodes");
-                }
-                int partition = (int) (sent % plan.loaded());
-                long due = dueNs;
-                boolean counts = !killed && dueNs - steadyNs >= 0;
-                producer.send(topic.topicOf(partition), topic.partitionOf(partition), value, (offset, failure) -> {
-                    if (failure != null) {
-                        failed.incrementAndGet();
-                        return;
-                    }
-                    long nowNs = System.nanoTime();
-                    gaps.onAck(partition, nowNs);
-                    writes.onAck(partition, nowNs);
-                    if (counts) {
-                        steady.record(nowNs - due);
-                    }
-                });
+                LoadProducer producer = ClientKind.parse(plan.client).producer(settings)) {
+            SteadyLoad load = new SteadyLoad(producer, topic.topic(0), plan.loaded, plan.rate, VALUE_BYTES);
+            Acknowledgments ledger = load.ledger();
+            int beforeKill = load.sendFor(plan.beforeSeconds);
+            long killedNs = System.nanoTime();
+            outage.begin(plan.silent);
+            progress.accept((plan.silent ? "suspended nodes " : "killed nodes ") + victims);
+            if (plan.downSeconds > 0) {
+                load.sendFor(plan.downSeconds);
+                outage.end(TIMEOUT);
+                progress.accept("restarted the killed nodes");
             }
-            endNs = System.nanoTime();
-            report(gaps.longestMs(endNs), leaders, victims, line);
-            if (back) {
-                outage.report(writes, line);
+            int sent = load.sendFor(plan.afterSeconds - plan.downSeconds);
+            long endNs = System.nanoTime();
+            List<Double> lost = new ArrayList<>();
+            List<Double> others = new ArrayList<>();
+            leaders.forEach((partition, leader) ->
+                    (victims.contains(leader) ? lost : others).add(ledger.longestGapMs(partition, killedNs, endNs)));
+            put(line, "lost", lost);
+            put(line, "other", others);
+            if (plan.downSeconds > 0) {
+                outage.report(ledger, line);
             }
             producer.flush();
+            line.put("sent", sent).put("acknowledged", ledger.count()).put("failed", ledger.failed());
+            ledger.latencies(beforeKill / 2, beforeKill).putInto(line, "steady");
         }
-        line.put("sent", sent).put("acknowledged", gaps.acknowledged()).put("failed", failed.get());
-        steady.putInto(line, "steady");
-    }
-
-    private ProducerSettings settings() {
-        return new ProducerSettings(
-                Brokers.at(nodes.bootstrap()),
-                "braid-perf-failover",
-                BATCH_BYTES,
-                5,
-                "none",
-                BUFFER_BYTES,
-                "all",
-                TIMEOUT,
-                TIMEOUT,
-                plan.silent() && client == ClientKind.KAFKA ? SHORT_TIMEOUT : Map.of());
-    }
-
-    private static void report(double[] gapMs, Map<Integer, Integer> leaders, List<Integer> victims, ResultLine line) {
-        List<Double> lost = new ArrayList<>();
-        List<Double> others = new ArrayList<>();
-        for (int partition = 0; partition < gapMs.length; partition++) {
-            (victims.contains(leaders.get(partition)) ? lost : others).add(gapMs[partition]);
-        }
-        put(line, "lost", lost);
-        put(line, "other", others);
     }
 
     private static void put(ResultLine line, String name, List<Double> gaps) {

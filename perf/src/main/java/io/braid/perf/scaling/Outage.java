@@ -1,5 +1,6 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
@@ -58,15 +59,16 @@ final class Outage implements AutoCloseable {
     }
 
     /** Adds the time until the last node was ready, and from then until every partition accepted a write. */
-    void report(FirstWrites writes, ResultLine line) {
+    void report(Acknowledgments writes, ResultLine line) {
         waiting.finish();
         if (failed) {
             line.put("stopped", "a restarted node did not become ready");
             return;
         }
-        line.put("readyMs", (readyNs.get() - launchedNs) / 1e6)
+        double readyMs = (readyNs.get() - launchedNs) / 1e6;
+        line.put("readyMs", readyMs)
                 .put("readyCpuMs", cpuMs.get())
-                .put("allWrittenAfterReadyMs", writes.allAfterMs(readyNs.get()));
+                .put("allWrittenAfterReadyMs", writes.allWrittenMs(launchedNs) - readyMs);
     }
 
     @Override

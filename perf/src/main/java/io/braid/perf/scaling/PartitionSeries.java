@@ -9,14 +9,12 @@ import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.FailureDiagnosis;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeLimits;
-import io.braid.perf.nodes.TimeLimit;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps;
+import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.wire.Filler;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -35,16 +33,16 @@ final class PartitionSeries {
 
     private final LocalCluster node;
     private final SeriesPlan plan;
-    private final Consumer<String> progress;
+    private final Steps steps;
     private final Random random = new Random(1);
     private final List<Filler> filled = new ArrayList<>();
     private long heapEmptyBytes;
 
     /** Requires a running single-node cluster without topics. */
-    PartitionSeries(LocalCluster node, SeriesPlan plan, Consumer<String> progress) {
+    PartitionSeries(LocalCluster node, SeriesPlan plan, Steps steps) {
         this.node = node;
         this.plan = plan;
-        this.progress = progress;
+        this.steps = steps;
     }
 
     /**
@@ -55,20 +53,16 @@ final class PartitionSeries {
      */
     void run(IntFunction<ResultLine> line, Consumer<ResultLine> out) throws IOException, InterruptedException {
         heapEmptyBytes = ProcessStats.heapAfterGc(node.pid(NODE));
-        try (NodeLimits limits = new NodeLimits(() -> node.pid(NODE));
-                TimeLimit time = new TimeLimit(
-                        plan.limitSeconds(), () -> !node.unexpectedExits().isEmpty())) {
+        try (NodeLimits limits = new NodeLimits(() -> node.pid(NODE))) {
             for (int count : plan.counts()) {
                 ResultLine result = line.apply(count);
                 AtomicInteger created = new AtomicInteger(partitions());
                 try {
-                    grow(count, created, result, time);
+                    grow(count, created, result);
                     out.accept(result);
                 } catch (StepFailed e) {
                     FailureDiagnosis stop = FailureDiagnosis.of(e, node, limits);
-                    out.accept(result.put("partitionsMade", created.get())
-                            .put("stopped", stop.reason())
-                            .put("logLines", stop.logLines())
+                    out.accept(stop.putInto(result.put("partitionsMade", created.get()))
                             .put("fds", limits.seen().mostFds())
                             .put("fdLimit", limits.seen().fdLimit())
                             .put("maps", limits.seen().mostMaps())
@@ -83,27 +77,22 @@ final class PartitionSeries {
         return filled.stream().mapToInt(one -> one.topics().partitions()).sum();
     }
 
-    private void grow(int count, AtomicInteger created, ResultLine line, TimeLimit time)
-            throws StepFailed, IOException, InterruptedException {
+    private void grow(int count, AtomicInteger created, ResultLine line) throws StepFailed {
         int before = partitions();
         LoadTopics topics = new LoadTopics("series-" + count, count - before, plan.perTopic(), 1);
         var fill = new Filler(node.address(NODE), topics, plan.recordBytes(), Filler.Pipelining.DEFAULT, true, false);
-        step(time, "creating partitions", () -> create(topics, before, created, line));
+        steps.run("creating partitions", () -> create(topics, before, created, line));
         filled.add(fill);
-        step(time, "writing a record to every partition", () -> fill(fill, line));
-        step(time, "describing all topics", () -> MetadataProbe.describe(node.address(NODE), line));
-        step(time, "measuring", () -> measure(count, line));
+        steps.run("writing a record to every partition", () -> fill(fill, line));
+        steps.run("describing all topics", () -> MetadataProbe.describe(node.address(NODE), line));
+        steps.run("measuring", () -> measure(count, line));
         if (plan.restarts()) {
-            step(time, "restarting after a clean stop", () -> restart("clean", line, stopping(line)));
-            step(time, "writing again", this::writeAgain);
-            step(time, "restarting after kill -9", () -> restart("killed", line, () -> node.kill(NODE)));
+            line.put("cleanStopMs", 1e3 * steps.run("stopping", () -> node.stop(NODE)));
+            steps.run("restarting after a clean stop", () -> restart("clean", line));
+            steps.run("writing again", this::writeAgain);
+            steps.run("killing", () -> node.kill(NODE));
+            steps.run("restarting after kill -9", () -> restart("killed", line));
         }
-    }
-
-    private void step(TimeLimit time, String name, Driver.Task work) throws StepFailed, InterruptedException {
-        long startedNs = System.nanoTime();
-        time.run(name, work);
-        progress.accept(String.format(Locale.ROOT, "%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
     }
 
     private void create(LoadTopics topics, int before, AtomicInteger made, ResultLine line) throws Exception {
@@ -114,7 +103,7 @@ final class PartitionSeries {
             line.put("newPartitions", topics.partitions())
                     .put("newTopics", topics.topics())
                     .put("createMs", timer.elapsedMs());
-            Probe.run(node.bootstrap(), List.of(topics), PROBES_AFTER_CREATE, limit(), random);
+            Probe.run(node.brokers(), List.of(topics), PROBES_AFTER_CREATE, plan.limit(), random);
             line.put("createdMs", timer.elapsedMs()).put("createCpuMs", timer.cpuMs());
             long logAfter = MetadataProbe.logEnd(admin);
             if (logBefore >= 0 && logAfter >= 0) {
@@ -127,7 +116,7 @@ final class PartitionSeries {
     private void fill(Filler fill, ResultLine line) throws IOException, InterruptedException {
         NodeTimer timer = new NodeTimer(node.pid(NODE));
         AtomicInteger attempts = new AtomicInteger(1);
-        fill.fillWhenReady(0, limit(), () -> {
+        fill.fillWhenReady(0, plan.limit(), () -> {
             attempts.incrementAndGet();
             timer.restart();
         });
@@ -153,28 +142,19 @@ final class PartitionSeries {
         DiskUse.putInto(line, node.data(NODE));
     }
 
-    private Driver.Task stopping(ResultLine line) {
-        return () -> {
-            long startedNs = System.nanoTime();
-            node.stop(NODE);
-            line.put("cleanStopMs", msSince(startedNs));
-        };
-    }
-
     /**
-     * Stops and restarts the node.
+     * Restarts the stopped node.
      *
      * @param name the prefix of the field names
      */
-    private void restart(String name, ResultLine line, Driver.Task end) throws Exception {
-        end.run();
+    private void restart(String name, ResultLine line) throws Exception {
         long startedNs = System.nanoTime();
         List<LoadTopics> topics = filled.stream().map(Filler::topics).toList();
         node.launch(NODE);
         Driver probe = new Driver()
-                .start("probe", () -> Probe.run(node.bootstrap(), topics, PROBES_AFTER_START, limit(), random));
+                .start("probe", () -> Probe.run(node.brokers(), topics, PROBES_AFTER_START, plan.limit(), random));
         try {
-            node.requireReady(NODE, limit());
+            node.requireReady(NODE, plan.limit());
             line.put(name + "ReadyLineMs", msSince(startedNs));
             probe.finish();
         } finally {
@@ -182,10 +162,6 @@ final class PartitionSeries {
         }
         line.put(name + "ReadyMs", msSince(startedNs)).put(name + "CpuMs", ProcessStats.cpuMs(node.pid(NODE)));
         line.put("rssAfterStartBytes", ProcessStats.process(node.pid(NODE)).getOrDefault("rssBytes", 0L));
-    }
-
-    private Duration limit() {
-        return Duration.ofSeconds(plan.limitSeconds());
     }
 
     private static double msSince(long startedNs) {

@@ -1,23 +1,25 @@
 package io.braid.perf.scaling;
 
-import io.braid.perf.measure.ClientKind;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.OneOf;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
-import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeOptions;
-import io.braid.perf.nodes.TimeLimit;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps.StepFailed;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * {@code braid perf partitions}: measures how a node scales with the partition count, and failover in a three-node
@@ -30,12 +32,23 @@ import picocli.CommandLine.ParameterException;
                 + " descriptors, maps and disk usage, and restarts the node cleanly and after kill -9. With"
                 + " --nodes 3, measures failover under load instead. Prints one JSON line per count, with the"
                 + " reason if the broker fails.")
-public final class PartitionsCommand extends PerfCommand {
+public final class PartitionsCommand extends Benchmark {
     private static final int NODES_OF_FAILOVER = 3;
 
-    @Mixin
-    private NodeOptions nodeOptions;
+    @OneOf({"braid", "kafka"})
+    @Option(names = "--broker", paramLabel = "braid|kafka", description = "Broker to run.")
+    private String broker = "braid";
 
+    @Option(
+            names = "--kafka-home",
+            paramLabel = "DIR",
+            description = "Apache Kafka distribution or jar directory; perf/compare.sh --fetch prints one.")
+    private Optional<Path> kafkaHome = Optional.empty();
+
+    @Mixin
+    private NodeOptions nodeOptions = new NodeOptions("1g");
+
+    @Range(min = 0)
     @Option(
             names = "--counts",
             paramLabel = "N,...",
@@ -47,6 +60,7 @@ public final class PartitionsCommand extends PerfCommand {
     @Option(names = "--per-topic", paramLabel = "N", description = "Partitions per topic; Apache Kafka rejects 10,000.")
     private int perTopic = 1_000;
 
+    @Range(min = 0)
     @Option(names = "--record-bytes", paramLabel = "N", description = "Value size.")
     private int recordBytes = 1024;
 
@@ -67,38 +81,8 @@ public final class PartitionsCommand extends PerfCommand {
     @Option(names = "--nodes", description = "1, or 3 to measure failover with three replicas.")
     private int nodes = 1;
 
-    @Option(names = "--loaded", paramLabel = "N", description = "Failover: additional partitions under load.")
-    private int loaded = 48;
-
-    @Option(names = "--rate", paramLabel = "N", description = "Failover: total records per second.")
-    private int rate = 2_400;
-
-    @Option(names = "--before", paramLabel = "SECONDS", description = "Failover: load duration before the kill.")
-    private int beforeSeconds = 15;
-
-    @Option(names = "--after", paramLabel = "SECONDS", description = "Failover: load duration after the kill.")
-    private int afterSeconds = 25;
-
-    @Option(names = "--kill", paramLabel = "N", description = "Failover: nodes to kill together.")
-    private int kills = 1;
-
-    @Option(
-            names = "--kill-controller",
-            description = "Failover: kill the active controller's node instead of another.")
-    private boolean killsController;
-
-    @Option(names = "--silent", description = "Failover: suspend the node instead, so that its connections stay open.")
-    private boolean silent;
-
-    @Option(
-            names = "--down",
-            paramLabel = "SECONDS",
-            description = "Failover: restart the nodes after this time and measure their recovery; 0 disables the"
-                    + " restart.")
-    private int downSeconds;
-
-    @Option(names = "--client", paramLabel = "kafka|braid", description = "Failover: client library.")
-    private String client = "kafka";
+    @Mixin
+    private FailoverOptions failover;
 
     @Option(
             names = "--data",
@@ -107,110 +91,120 @@ public final class PartitionsCommand extends PerfCommand {
     private Optional<Path> data = Optional.empty();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        nodeOptions.validate(spec);
+    protected void run() throws Exception {
+        require(broker.equals("braid") || kafkaHome.isPresent(), "--broker kafka requires --kafka-home");
         require(nodes == 1 || nodes == NODES_OF_FAILOVER, "--nodes must be 1 or 3");
         require(
-                perTopic > 0 && limitSeconds > 0 && loaded > 0 && rate > 0,
-                "--per-topic, --limit, --loaded and --rate must be positive");
-        require(beforeSeconds > 0 && afterSeconds > 0, "--before and --after must be at least 1");
-        require(kills == 1 || (kills == 2 && downSeconds > 0), "--kill must be 1, or 2 with --down");
-        require(downSeconds >= 0 && downSeconds < afterSeconds, "--down must be at least 0 and less than --after");
-        require(!silent || downSeconds == 0, "--silent cannot be combined with --down");
-        require(client.equals("kafka") || client.equals("braid"), "--client must be kafka or braid");
-        Path directory = directory();
-        try {
-            if (!peers.isEmpty()) {
-                return compareWithPeers(directory) ? 0 : 1;
-            } else if (nodes == 1) {
-                series(directory);
-            } else {
-                failovers(directory);
-            }
-        } finally {
-            if (data.isEmpty()) {
-                Directories.remove(directory);
-            }
+                failover.kills == 1 || (failover.kills == 2 && failover.downSeconds > 0),
+                "--kill must be 1, or 2 with --down");
+        require(failover.downSeconds < failover.afterSeconds, "--down must be less than --after");
+        require(!failover.silent || failover.downSeconds == 0, "--silent cannot be combined with --down");
+        boolean ascending = counts.equals(List.copyOf(new TreeSet<>(counts).tailSet(1)));
+        require(nodes > 1 || ascending, "--counts must be positive and ascending: " + counts);
+        if (data.isPresent()) {
+            require(Directories.isEmpty(Files.createDirectories(data.get())), data.get() + " is not empty");
         }
-        return 0;
-    }
-
-    private SeriesPlan plan() {
-        try {
-            return new SeriesPlan(counts, perTopic, recordBytes, limitSeconds, !noRestarts);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        SeriesPlan plan = new SeriesPlan(counts, perTopic, recordBytes, Duration.ofSeconds(limitSeconds), !noRestarts);
+        if (!peers.isEmpty()) {
+            compareWithPeers(plan);
+        } else if (nodes == 1) {
+            series(plan);
+        } else {
+            failovers(plan);
         }
     }
 
-    private boolean compareWithPeers(Path directory) throws IOException, InterruptedException {
+    private void series(SeriesPlan plan) throws Exception {
+        try (Testbed node = newNodes("")) {
+            node.start();
+            new PartitionSeries(node, plan, node.steps(this::log, plan.limit()))
+                    .run(count -> line("partitions", count).put("recordBytes", recordBytes), this::print);
+        }
+    }
+
+    private void failovers(SeriesPlan plan) throws Exception {
+        for (int count : counts) {
+            ResultLine line = line("failover", count).put("client", failover.client);
+            try (Testbed cluster = newNodes(Integer.toString(count))) {
+                cluster.start();
+                cluster.steps(this::log, plan.limit())
+                        .run("failing over", () -> new FailoverRun(cluster, failover, this::log)
+                                .run(count, perTopic, line));
+            } catch (StepFailed e) {
+                line.put("stopped", e.step() + " failed: " + e.getMessage());
+            }
+            print(line);
+        }
+    }
+    /** Runs each system in turn at each topic count, starting with Braid. */
+    private void compareWithPeers(SeriesPlan plan) throws Exception {
         require(
-                nodes == 1 && perTopic == 1 && nodeOptions.broker().equals("braid"),
+                nodes == 1 && perTopic == 1 && broker.equals("braid"),
                 "--peers requires --broker braid, --nodes 1 and --per-topic 1");
         List<PeerDriver> drivers = new ArrayList<>();
-        drivers.add(new PeerDriver("braid", new BraidPeer(nodeOptions), directory));
+        drivers.add(new PeerDriver("braid", new BraidPeer(nodeOptions), Path.of("")));
         for (Path peer : peers) {
             Optional<PeerDriver> driver = PeerDriver.load(peer);
             require(driver.isPresent(), peer + " contains no driver; use perf/peers/run.sh");
             drivers.add(driver.orElseThrow());
         }
-        return new PeerSeries(drivers, plan(), nodeOptions.settings(), out(), err()).run(directory);
+        StringBuilder tables = new StringBuilder();
+        for (int topics : counts) {
+            List<ResultLine> results = new ArrayList<>();
+            for (PeerDriver driver : drivers) {
+                results.add(measurePeer(driver, plan, topics));
+            }
+            tables.append('\n').append(PeerTable.of(topics, results));
+        }
+        err().append(tables).flush();
     }
 
-    private void series(Path directory) throws IOException, InterruptedException {
-        SeriesPlan plan = plan();
-        try (LocalCluster node = nodeOptions.cluster(directory, 1).killOnExit()) {
-            node.start();
-            new PartitionSeries(node, plan, this::logForBroker)
-                    .run(count -> line("partitions", count).put("recordBytes", recordBytes), this::print);
+    private ResultLine measurePeer(PeerDriver driver, SeriesPlan plan, int topics) throws Exception {
+        log(driver.name() + " with " + topics + " topics");
+        ResultLine line = new ResultLine("peers")
+                .put("broker", driver.name())
+                .put("partitions", topics)
+                .put("recordBytes", recordBytes)
+                .put("settings", settings());
+        boolean fsync = settings().contains("flush=group"); // The peers match Braid's durability.
+        Peer.Setup setup = new Peer.Setup(driver.lib(), directory(driver.name() + "-" + topics), fsync);
+        try (Testbed node = new Testbed(driver.peer().node(setup)).keepData(data.isPresent())) {
+            new PeerRun(driver.peer(), node, plan, topics, line, node.steps(this::log, plan.limit())).run();
+        } catch (StepFailed e) {
+            line.put("stopped", e.step() + " failed: " + e.getMessage());
+            // A timeout is a result rather than a failure, except in a read, which waits that long for a lost record.
+            check(e.timedOut() && !e.step().startsWith(PeerRun.READING));
         }
+        print(line);
+        return line;
     }
 
-    private void failovers(Path directory) throws IOException, InterruptedException {
-        FailoverRun.Plan plan = new FailoverRun.Plan(
-                loaded, rate, beforeSeconds, afterSeconds, perTopic, kills, killsController, downSeconds, silent);
-        for (int count : counts) {
-            Path own = directory.resolve(Integer.toString(count));
-            try (LocalCluster cluster =
-                    nodeOptions.cluster(own, NODES_OF_FAILOVER).killOnExit()) {
-                cluster.start();
-                ResultLine line = line("failover", count).put("client", client);
-                ClientKind kind = ClientKind.parse(client);
-                try (TimeLimit time = new TimeLimit(
-                        limitSeconds, () -> !cluster.unexpectedExits().isEmpty())) {
-                    time.within("failing over", () -> new FailoverRun(cluster, kind, plan, this::logForBroker)
-                            .run(count, line));
-                } catch (StepFailed e) {
-                    line.put("stopped", e.step() + " failed: " + e.getMessage());
-                }
-                print(line);
-            }
-            if (data.isEmpty()) {
-                Directories.remove(own);
-            }
-        }
+    private Testbed newNodes(String name) throws IOException, InterruptedException {
+        Path directory = directory(name);
+        Testbed cluster = broker.equals("kafka")
+                ? Testbed.kafka(kafkaHome.orElseThrow(), directory, nodes, nodeOptions.heap, nodeOptions.settings)
+                : nodeOptions.braid(directory, nodes, Map.of());
+        return cluster.keepData(data.isPresent());
+    }
+
+    private Path directory(String name) throws IOException {
+        return data.isEmpty()
+                ? newDirectory()
+                : Files.createDirectories(data.get().toAbsolutePath().resolve(name));
     }
 
     private ResultLine line(String workload, int partitions) {
-        logForBroker(workload + " with " + partitions + " partitions");
+        log(broker + " with " + partitions + " partitions");
         return new ResultLine(workload)
-                .put("broker", nodeOptions.broker())
+                .put("broker", broker)
                 .put("partitions", partitions)
                 .put("partitionsPerTopic", perTopic)
-                .put("settings", nodeOptions.settings());
+                .put("settings", settings());
     }
 
-    private Path directory() throws IOException {
-        if (data.isEmpty()) {
-            return Files.createTempDirectory("braid-partitions-");
-        }
-        Files.createDirectories(data.get());
-        require(Directories.isEmpty(data.get()), data.get() + " is not empty");
-        return data.get().toAbsolutePath();
-    }
-
-    private void logForBroker(String message) {
-        err().println(nodeOptions.broker() + ": " + message);
-        err().flush();
+    private List<String> settings() {
+        List<String> all = new ArrayList<>(List.of("heap=" + nodeOptions.heap));
+        nodeOptions.settings.forEach((key, value) -> all.add(key + "=" + value));
+        return all;
     }
 }

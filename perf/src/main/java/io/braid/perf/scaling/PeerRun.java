@@ -7,11 +7,8 @@ import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.LocalCluster;
-import io.braid.perf.nodes.TimeLimit;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
-import java.time.Duration;
-import java.util.Locale;
-import java.util.function.Consumer;
+import io.braid.perf.nodes.Steps;
+import io.braid.perf.nodes.Steps.StepFailed;
 
 /** Measures one new node of a {@link Peer} at one topic count. The steps run one after another, each with a timeout. */
 final class PeerRun {
@@ -33,30 +30,30 @@ final class PeerRun {
     private final SeriesPlan plan;
     private final int topics;
     private final ResultLine line;
-    private final Consumer<String> progress;
+    private final Steps steps;
     private final PeerRecords records;
     private volatile Peer.Client client;
     private volatile int created;
 
-    PeerRun(Peer peer, LocalCluster node, SeriesPlan plan, int topics, ResultLine line, Consumer<String> progress) {
+    PeerRun(Peer peer, LocalCluster node, SeriesPlan plan, int topics, ResultLine line, Steps steps) {
         this.peer = peer;
         this.node = node;
         this.plan = plan;
         this.topics = topics;
         this.line = line;
-        this.progress = progress;
+        this.steps = steps;
         this.records = new PeerRecords(topics, plan.recordBytes());
     }
 
     /** Runs the steps until one fails, and adds their results to the line. */
-    void run() throws StepFailed, InterruptedException {
+    void run() throws StepFailed {
         try {
-            step("starting", this::start);
-            step("creating topics", this::create);
-            step("writing", this::write);
-            step("writing single records", this::writeSingly);
-            step(READING, () -> read(SAMPLED_TOPICS, "read"));
-            step("measuring", this::measure);
+            steps.run("starting", this::start);
+            steps.run("creating topics", this::create);
+            steps.run("writing", this::write);
+            steps.run("writing single records", this::writeSingly);
+            steps.run(READING, () -> read(SAMPLED_TOPICS, "read"));
+            steps.run("measuring", this::measure);
             if (plan.restarts()) {
                 restart("killed", "kill -9", () -> node.kill(NODE));
                 restart("clean", "a clean stop", () -> node.stop(NODE));
@@ -64,25 +61,15 @@ final class PeerRun {
         } finally {
             line.put("partitionsMade", created);
             try {
-                step("disconnecting", this::disconnect);
+                steps.run("disconnecting", this::disconnect);
             } catch (StepFailed e) {
-                progress.accept("disconnecting failed: " + e.getMessage());
+                steps.log("disconnecting failed: " + e.getMessage());
             }
         }
     }
 
-    private void step(String name, Driver.Task work) throws StepFailed, InterruptedException {
-        long startedNs = System.nanoTime();
-        try (TimeLimit time =
-                new TimeLimit(plan.limitSeconds(), () -> !node.unexpectedExits().isEmpty())) {
-            time.run(name, work);
-        }
-        progress.accept(String.format(Locale.ROOT, "%s: %.1f s", name, (System.nanoTime() - startedNs) / 1e9));
-    }
-
     private void start() throws Exception {
-        node.launch(NODE);
-        node.requireReady(NODE, Duration.ofSeconds(plan.limitSeconds()));
+        node.start(NODE, plan.limit());
         client = peer.connect(node);
     }
 
@@ -138,16 +125,16 @@ final class PeerRun {
         DiskUse.putInto(line, node.data(NODE));
     }
 
-    private void restart(String prefix, String cause, Driver.Task stop) throws StepFailed, InterruptedException {
-        step("disconnecting", this::disconnect);
-        step("stopping", stop);
-        step("restarting after " + cause, () -> {
+    private void restart(String prefix, String cause, Driver.Task stop) throws StepFailed {
+        steps.run("disconnecting", this::disconnect);
+        steps.run("stopping", stop);
+        steps.run("restarting after " + cause, () -> {
             long startedNs = System.nanoTime();
             start();
             records.write(client, TOPICS_AFTER_RESTART, this::scattered);
             line.put(prefix + "ReadyMs", (System.nanoTime() - startedNs) / 1e6);
         });
-        step(READING + " after " + cause, () -> read(TOPICS_AFTER_RESTART, prefix + "Read"));
+        steps.run(READING + " after " + cause, () -> read(TOPICS_AFTER_RESTART, prefix + "Read"));
     }
 
     private int scattered(int index) {

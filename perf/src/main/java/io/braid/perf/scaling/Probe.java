@@ -5,14 +5,10 @@ import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProducerSettings;
-import java.io.IOException;
+import io.braid.perf.measure.SendFailures;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Checks that a broker serves its partitions by writing to a random sample of them. It does not use idempotence; see
@@ -29,31 +25,19 @@ final class Probe {
      * @param topics the topics, sampled in proportion to their partition counts
      * @param records the number of records
      * @param limit the timeout
-     * @throws IOException if a record fails or the timeout expires
+     * @throws KafkaException if a record fails or the timeout expires
      */
-    static void run(String bootstrap, List<LoadTopics> topics, int records, Duration limit, Random random)
-            throws IOException, InterruptedException {
-        ProducerSettings plain = ProducerSettings.of(Brokers.at(bootstrap));
-        ProducerSettings settings = new ProducerSettings(
-                plain.brokers(),
-                "braid-perf-probe",
-                512,
-                0,
-                "none",
-                plain.bufferBytes(),
-                "all",
-                limit,
-                limit,
-                Map.of(
-                        "enable.idempotence",
-                        "false",
-                        "retry.backoff.max.ms",
-                        "200",
-                        "reconnect.backoff.max.ms",
-                        "100"));
+    static void run(Brokers brokers, List<LoadTopics> topics, int records, Duration limit, Random random) {
+        ProducerSettings settings = ProducerSettings.of(brokers)
+                .with("client.id", "braid-perf-probe")
+                .with("batch.size", 512)
+                .with("linger.ms", 0)
+                .with("enable.idempotence", false)
+                .with("retry.backoff.max.ms", 200)
+                .with("reconnect.backoff.max.ms", 100)
+                .withTimeouts(limit);
         long all = topics.stream().mapToLong(LoadTopics::partitions).sum();
-        CountDownLatch open = new CountDownLatch(records);
-        AtomicReference<Exception> failed = new AtomicReference<>();
+        SendFailures failures = new SendFailures();
         try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
             for (int i = 0; i < records; i++) {
                 long pick = (long) (random.nextDouble() * all);
@@ -62,19 +46,10 @@ final class Probe {
                     pick -= topics.get(in++).partitions();
                 }
                 LoadTopics picked = topics.get(in);
-                producer.send(picked.topicOf((int) pick), picked.partitionOf((int) pick), VALUE, (offset, failure) -> {
-                    if (failure != null) {
-                        failed.compareAndSet(null, failure);
-                    }
-                    open.countDown();
-                });
+                producer.send(picked.topicOf((int) pick), picked.partitionOf((int) pick), VALUE, failures);
             }
-            if (!open.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new IOException(open.getCount() + " of " + records + " probe records were not acknowledged");
-            }
+            producer.flush();
         }
-        if (failed.get() != null) {
-            throw new IOException("a probe record failed: " + failed.get(), failed.get());
-        }
+        failures.throwIfAny("a probe record failed");
     }
 }

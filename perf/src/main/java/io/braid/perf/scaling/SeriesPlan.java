@@ -1,5 +1,6 @@
 package io.braid.perf.scaling;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -8,16 +9,7 @@ import java.util.List;
  * @param counts the partition counts, ascending
  * @param perTopic the partitions per topic
  * @param recordBytes the value size
- * @param limitSeconds the timeout per step
+ * @param limit the timeout per step
  * @param restarts whether to restart the node at each count
  */
-record SeriesPlan(List<Integer> counts, int perTopic, int recordBytes, long limitSeconds, boolean restarts) {
-    SeriesPlan {
-        counts = List.copyOf(counts);
-        for (int i = 0; i < counts.size(); i++) {
-            if (counts.get(i) <= (i == 0 ? 0 : counts.get(i - 1))) {
-                throw new IllegalArgumentException("--counts must be positive and ascending: " + counts);
-            }
-        }
-    }
-}
+record SeriesPlan(List<Integer> counts, int perTopic, int recordBytes, Duration limit, boolean restarts) {}

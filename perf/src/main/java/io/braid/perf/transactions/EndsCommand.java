@@ -1,10 +1,12 @@
 package io.braid.perf.transactions;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.CoordinatorCommand;
+import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +16,7 @@ import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf transactions ends}: measures transaction latency. */
@@ -21,7 +24,7 @@ import picocli.CommandLine.Option;
         name = "ends",
         description = "Run transactions sequentially on one producer and time each from its start until the commit"
                 + " returns.")
-final class EndsCommand extends CoordinatorCommand {
+final class EndsCommand extends ClusterBenchmark {
     private static final Set<TransactionState> UNENDED =
             Set.of(TransactionState.ONGOING, TransactionState.PREPARE_COMMIT, TransactionState.PREPARE_ABORT);
 
@@ -37,6 +40,7 @@ final class EndsCommand extends CoordinatorCommand {
     @Option(names = "--replicas", description = "Replication factor.")
     private int replicas = 1;
 
+    @Range(min = 0)
     @Option(names = "--size", description = "Value size in bytes.")
     private int size = 100;
 
@@ -46,31 +50,25 @@ final class EndsCommand extends CoordinatorCommand {
                     + " latency too (endedP50Ms, ...).")
     private boolean awaitEnd;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
-    private int warmUpSeconds = 5;
-
-    @Option(names = "--seconds", description = "Measurement time.")
-    private int seconds = 20;
+    @Mixin
+    private Timing time = new Timing(5, 20);
 
     private final LatencyRecorder committed = new LatencyRecorder();
     private final LatencyRecorder ended = new LatencyRecorder();
 
     @Override
-    public Integer call() throws Exception {
-        require(
-                records >= 1 && partitions >= 1 && perTopic >= 1 && replicas >= 1 && seconds >= 1 && warmUpSeconds >= 0,
-                "counts and --seconds must be positive; the warm-up must not be negative");
-        return report(this::measure);
-    }
-
-    private boolean measure(ResultLine line) throws Exception {
-        line.put("records", records).put("partitions", partitions).put("replicas", replicas);
-        LoadTopics topics = createTopics(partitions, Math.min(perTopic, partitions), replicas);
-        try (var producer = options.brokers().producer(Map.of("transactional.id", run))) {
+    protected void run() throws Exception {
+        ResultLine line = line("transactions-ends")
+                .put("records", records)
+                .put("partitions", partitions)
+                .put("replicas", replicas);
+        LoadTopics topics =
+                createTopics(new LoadTopics(newName(), partitions, Math.min(perTopic, partitions), replicas));
+        try (var producer = cluster.brokers().producer(Map.of("transactional.id", topics.prefix()))) {
             producer.initTransactions();
-            transact(producer, topics, warmUpSeconds, false);
-            UsageWindow window = UsageWindow.start(options.pids());
-            transact(producer, topics, seconds, true);
+            transact(producer, topics, time.warmUpSeconds, false);
+            UsageWindow window = UsageWindow.start(cluster.pids());
+            transact(producer, topics, time.seconds, true);
             UsageWindow.Usage usage = window.stop();
             line.put("seconds", usage.seconds())
                     .put("transactions", committed.count())
@@ -82,7 +80,7 @@ final class EndsCommand extends CoordinatorCommand {
         if (awaitEnd) {
             ended.putInto(line, "ended");
         }
-        return true;
+        print(line);
     }
 
     /** Runs transactions for the given time, and at least one. */
@@ -100,7 +98,7 @@ final class EndsCommand extends CoordinatorCommand {
             }
             producer.commitTransaction(); // Throws if a record failed.
             long committedNs = System.nanoTime();
-            while (awaitEnd && !hasEnded()) {
+            while (awaitEnd && !hasEnded(topics.prefix())) {
                 TimeUnit.MILLISECONDS.sleep(1);
             }
             if (counts) {
@@ -110,9 +108,9 @@ final class EndsCommand extends CoordinatorCommand {
         } while (System.nanoTime() - untilNs < 0);
     }
 
-    private boolean hasEnded() {
-        var unended = admin.listTransactions(new ListTransactionsOptions().filterStates(UNENDED));
+    private boolean hasEnded(String id) {
+        var unended = admin().listTransactions(new ListTransactionsOptions().filterStates(UNENDED));
         return AdminCalls.get(unended.all()).stream()
-                .noneMatch(one -> one.transactionalId().equals(run));
+                .noneMatch(one -> one.transactionalId().equals(id));
     }
 }

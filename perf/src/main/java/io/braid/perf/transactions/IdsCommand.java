@@ -1,6 +1,6 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.CoordinatorCommand;
+import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "ids",
         description = "Initialize many transactional ids on a single-broker cluster, using raw requests over one"
                 + " connection. With --pid, reports their heap usage.")
-final class IdsCommand extends CoordinatorCommand {
+final class IdsCommand extends ClusterBenchmark {
     private static final int TIMEOUT_MS = 60_000;
     private static final int IN_FLIGHT = 64;
 
@@ -27,19 +27,15 @@ final class IdsCommand extends CoordinatorCommand {
     private int ids = 100_000;
 
     @Override
-    public Integer call() throws Exception {
-        require(ids >= 1, "--ids must be at least 1");
-        return report(this::measure);
-    }
-
-    private boolean measure(ResultLine line) throws Exception {
-        try (Connection connection = new Connection(options.address(spec), options.brokers())) {
+    protected void run() throws Exception {
+        ResultLine line = line("transactions-ids");
+        String run = newName();
+        try (Connection connection = new Connection(cluster.address(spec), cluster.brokers())) {
             connection.awaitCoordinators(CoordinatorType.TRANSACTION, List.of(run));
             initialize(connection, run + "-first-", Math.min(ids, IN_FLIGHT));
             line.put("ids", ids);
             double seconds = timeWithHeap(line, "heapBytesPerId", ids, () -> initialize(connection, run + "-", ids));
-            line.put("idsPerS", ids / seconds);
-            return true;
+            print(line.put("idsPerS", ids / seconds));
         }
     }
 

@@ -1,7 +1,9 @@
 package io.braid.perf.transactions;
 
-import io.braid.perf.measure.CoordinatorCommand;
+import io.braid.perf.measure.ClusterBenchmark;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Timing;
 import io.braid.perf.measure.UsageWindow;
 import java.util.HashMap;
 import java.util.List;
@@ -11,14 +13,16 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf transactions steady}: measures the throughput cost of transactions. */
 @Command(
         name = "steady",
         description = "Produce at full speed and commit at a fixed interval. Prints one JSON line per interval.")
-final class SteadyCommand extends CoordinatorCommand {
+final class SteadyCommand extends ClusterBenchmark {
 
+    @Range(min = 0)
     @Option(
             names = "--commit-every",
             paramLabel = "MS,...",
@@ -42,54 +46,46 @@ final class SteadyCommand extends CoordinatorCommand {
     @Option(names = "--reps", description = "Repetitions, alternating between the intervals.")
     private int reps = 1;
 
-    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time.")
-    private int warmUpSeconds = 5;
-
-    @Option(names = "--seconds", description = "Measurement time.")
-    private int seconds = 15;
+    @Mixin
+    private Timing time = new Timing(5, 15);
 
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder failed = new LongAdder();
 
     @Override
-    public Integer call() throws Exception {
-        boolean positive = partitions > 0 && replicas > 0 && size > 0 && batch > 0 && reps > 0 && seconds > 0;
-        require(
-                positive && warmUpSeconds >= 0 && intervalsMs.stream().noneMatch(ms -> ms < 0),
-                "counts and --seconds must be positive; the warm-up and intervals must not be negative");
+    protected void run() throws Exception {
         for (int rep = 0; rep < reps; rep++) {
             for (int intervalMs : intervalsMs) {
-                report(line -> measure(line, intervalMs));
+                scoped(() -> measure(line("transactions-steady"), intervalMs));
             }
         }
-        return failed.sum() == 0 ? 0 : 1;
+        check(failed.sum() == 0);
     }
 
-    private boolean measure(ResultLine line, int intervalMs) {
+    private void measure(ResultLine line, int intervalMs) {
         line.put("commitEveryMs", intervalMs)
                 .put("partitions", partitions)
                 .put("replicas", replicas)
                 .put("size", size);
-        String topic = createTopics(partitions, partitions, replicas).topic(0);
+        String topic = createReadyTopic(partitions, replicas);
         Map<String, Object> settings = new HashMap<>(Map.of("batch.size", batch, "buffer.memory", 64 << 20));
         if (intervalMs > 0) {
-            settings.put("transactional.id", run);
+            settings.put("transactional.id", topic);
         }
-        try (var producer = options.brokers().producer(settings)) {
+        try (var producer = cluster.brokers().producer(settings)) {
             if (intervalMs > 0) {
                 producer.initTransactions();
             }
-            send(producer, topic, intervalMs, warmUpSeconds);
+            send(producer, topic, intervalMs, time.warmUpSeconds);
             acknowledged.reset();
-            UsageWindow window = UsageWindow.start(options.pids());
-            line.put("transactions", send(producer, topic, intervalMs, seconds));
+            UsageWindow window = UsageWindow.start(cluster.pids());
+            line.put("transactions", send(producer, topic, intervalMs, time.seconds));
             UsageWindow.Usage usage = window.stop();
             long records = acknowledged.sum();
             line.putRate(records, usage.seconds()).put("mbPerS", records * (double) size / 1e6 / usage.seconds());
             usage.putInto(line, records, records * size);
         }
-        line.put("failed", failed.sum());
-        return failed.sum() == 0;
+        print(line.put("failed", failed.sum()));
     }
 
     /** Sends for the given time, waits for all acknowledgments, and returns the number of transactions. */

@@ -1,29 +1,24 @@
 package io.braid.perf.validation;
 
 import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadProducer;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
-import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +29,7 @@ import picocli.CommandLine.Option;
             "Measure the broker CPU that schema validation adds.",
             "Starts a node, and prints a JSON line for id validation, and one for payload validation in each format."
         })
-public final class ValidationCommand extends PerfCommand {
+public final class ValidationCommand extends Benchmark {
     private static final String UNVALIDATED = "none";
 
     /** Id validation adds so little that it needs more records for the same precision. */
@@ -55,39 +50,34 @@ public final class ValidationCommand extends PerfCommand {
     /** Keeps the compiler from eliminating the library's work. */
     Object decoded;
 
+    private Testbed node;
+    private LoadProducer producer;
+
     @Override
-    public Integer call() throws Exception {
-        require(records > 0 && rounds > 0, "--records and --rounds must be positive");
-        Path directory = Files.createTempDirectory("braid-validation-");
+    protected void run() throws Exception {
         Map<String, String> settings =
                 Map.of("log.retention.ms", "1000", "log.roll.ms", "5000", "log.retention.check.interval.ms", "1000");
-        try (LocalCluster node =
-                BraidNodes.cluster(new BraidNodes.Setup(BraidNodes.command(), directory, 1, heap, settings))) {
-            // A compiler thread that exits would lose its CPU time.
-            node.appendToEnvironment(1, "BRAID_JVM_OPTS", "-XX:-UseDynamicNumberOfCompilerThreads");
-            node.killOnExit().start();
-            try (Admin admin = node.brokers().admin();
-                    LoadProducer producer = ClientKind.BRAID.producer(ProducerSettings.of(node.brokers()))) {
-                AdminCalls.create(admin, AdminCalls.topic(UNVALIDATED, 1));
-                compare(node, admin, producer, Reading.avro(), false);
-                for (Reading reading : List.of(Reading.avro(), Reading.protobuf(), Reading.json())) {
-                    compare(node, admin, producer, reading, true);
-                }
-            }
-        } finally {
-            Directories.remove(LocalCluster.data(directory, 1));
+        node = Testbed.braid(newDirectory(), 1, heap, settings);
+        defer(node::close);
+        // A compiler thread that exits would lose its CPU time.
+        node.appendToEnvironment(1, "BRAID_JVM_OPTS", "-XX:-UseDynamicNumberOfCompilerThreads");
+        node.start();
+        producer = ClientKind.BRAID.producer(ProducerSettings.of(node.brokers()));
+        defer(producer::close);
+        AdminCalls.create(node.adminClient(), AdminCalls.topic(UNVALIDATED, 1));
+        compare(Reading.avro(), false);
+        for (Reading reading : List.of(Reading.avro(), Reading.protobuf(), Reading.json())) {
+            compare(reading, true);
         }
-        Directories.remove(directory); // After a failure, the node's log remains.
-        return 0;
     }
 
     /** Interleaves short runs in random order, so that background work and noise affect both topics equally. */
-    private void compare(LocalCluster node, Admin admin, LoadProducer producer, Reading reading, boolean payloads)
-            throws Exception {
+    private void compare(Reading reading, boolean payloads) throws Exception {
         String validation = payloads ? "payload" : "id";
         String topic = validation + "-" + reading.format();
-        AdminCalls.create(admin, AdminCalls.topic(topic, 1).configs(Map.of("value.schema.validation", validation)));
-        byte[] value = reading.value(register(node, topic + "-value", reading));
+        AdminCalls.create(
+                node.adminClient(), AdminCalls.topic(topic, 1).configs(Map.of("value.schema.validation", validation)));
+        byte[] value = reading.value(register(topic + "-value", reading));
         long count = (long) records * (payloads ? 1 : ID_FACTOR);
         Random order = new Random(1);
         double plain = 0;
@@ -96,8 +86,8 @@ public final class ValidationCommand extends PerfCommand {
         for (int round = -rounds / 3; round < rounds; round++) {
             double weight = round < 0 ? 0 : 1e9 / count / rounds;
             boolean plainFirst = order.nextBoolean();
-            double first = brokerSeconds(node, producer, plainFirst ? UNVALIDATED : topic, value, count);
-            double second = brokerSeconds(node, producer, plainFirst ? topic : UNVALIDATED, value, count);
+            double first = brokerSeconds(plainFirst ? UNVALIDATED : topic, value, count);
+            double second = brokerSeconds(plainFirst ? topic : UNVALIDATED, value, count);
             plain += weight * (plainFirst ? first : second);
             validated += weight * (plainFirst ? second : first);
             library += payloads ? weight * librarySeconds(reading, count) : 0;
@@ -117,8 +107,7 @@ public final class ValidationCommand extends PerfCommand {
                         : line);
     }
 
-    private static double brokerSeconds(
-            LocalCluster node, LoadProducer producer, String topic, byte[] value, long count) throws IOException {
+    private double brokerSeconds(String topic, byte[] value, long count) throws IOException {
         SendFailures failures = new SendFailures();
         double jitBefore = ProcessStats.jitCpuSeconds(node.pids());
         UsageWindow usage = UsageWindow.start(node.pids());
@@ -138,8 +127,7 @@ public final class ValidationCommand extends PerfCommand {
         return (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - startNs) / 1e9;
     }
 
-    private static int register(LocalCluster node, String subject, Reading reading)
-            throws IOException, InterruptedException {
+    private int register(String subject, Reading reading) throws IOException, InterruptedException {
         String body =
                 Reading.JSON.writeValueAsString(Map.of("schemaType", reading.format(), "schema", reading.schema()));
         HttpRequest request = HttpRequest.newBuilder(

@@ -50,10 +50,9 @@ final class GroupConsumption {
      * started, {@code seconds} and rates between the first and the last record, {@code fetches}, {@code fetchMeanMs},
      * and {@code clientHeapBytes}, the growth of the heap after GC.
      *
-     * @return the records per second
      * @throws KafkaException if a member fails, the group stalls, or it receives too many records
      */
-    double run(List<Long> pids, Duration timeout, ResultLine line) {
+    void run(List<Long> pids, Duration timeout, ResultLine line) {
         long heapBefore = ClientMemory.afterGc().heapBytes();
         String group = "views-" + Long.toString(System.nanoTime(), 36);
         UsageWindow window = UsageWindow.start(pids);
@@ -74,7 +73,6 @@ final class GroupConsumption {
                 .put("mbPerS", bytes.get() / 1e6 / seconds)
                 .put("fetches", fetches.sum())
                 .put("fetchMeanMs", fetchMs.sum() / Math.max(1, fetches.sum()));
-        return records.get() / seconds;
     }
 
     private void read(String group) {

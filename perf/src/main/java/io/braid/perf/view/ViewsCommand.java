@@ -1,36 +1,32 @@
 package io.braid.perf.view;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Backlog;
+import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.LiveDirectory;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
-import io.braid.perf.measure.PerfCommand;
 import io.braid.perf.measure.ProducerSettings;
+import io.braid.perf.measure.Range;
+import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.Sample;
-import io.braid.perf.measure.SendFailures;
-import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
-import io.braid.perf.nodes.KafkaNodes;
+import io.braid.perf.measure.Results;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeOptions;
+import io.braid.perf.nodes.Testbed;
 import io.braid.perf.wire.Filler;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code braid perf views}: measures reading many topics through one view. */
@@ -42,7 +38,7 @@ import picocli.CommandLine.Option;
                     + " fixed rate and measures the latency through the view.",
             "Prints one JSON line per read, one with the ratio of the medians, and one with the latencies."
         })
-public final class ViewsCommand extends PerfCommand {
+public final class ViewsCommand extends Benchmark {
     private static final int NODE = 1;
     private static final String PREFIX = "devices";
     private static final String VIEW = "all-devices";
@@ -62,6 +58,7 @@ public final class ViewsCommand extends PerfCommand {
     @Option(names = "--records", paramLabel = "N", description = "Records per topic.")
     private int records = 5;
 
+    @Range(min = RecordValues.MIN_BYTES)
     @Option(names = "--record-bytes", paramLabel = "N", description = "Value size.")
     private int recordBytes = 100;
 
@@ -93,66 +90,45 @@ public final class ViewsCommand extends PerfCommand {
     @Option(names = "--kafka-topics", paramLabel = "N", description = "Topics on Apache Kafka, which supports fewer.")
     private int kafkaTopics = 5_000;
 
-    @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size of the node.")
-    private String heap = "1g";
-
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of the Braid node; repeatable.")
-    private Map<String, String> settings = new HashMap<>();
+    @Mixin
+    private NodeOptions nodeOptions = new NodeOptions("1g");
 
     @Override
-    public Integer call() throws Exception {
-        require(
-                Stream.of(topics, records, members, reps, rate, seconds, kafkaTopics)
-                                .noneMatch(n -> n < 1)
-                        && recordBytes >= 16,
-                "numeric options must be positive, and --record-bytes at least 16");
-        Path directory = Files.createTempDirectory("braid-views-");
-        try {
-            Map<String, String> all = new HashMap<>(sorted ? SORTING : Map.of());
-            all.putAll(settings);
-            try (LocalCluster node = BraidNodes.cluster(
-                    new BraidNodes.Setup(BraidNodes.command(), directory.resolve("braid"), 1, heap, all))) {
-                braid(node);
-            }
-            if (besideKafka.isPresent()) {
-                try (LocalCluster node = KafkaNodes.cluster(
-                        new KafkaNodes.Setup(besideKafka.get(), directory.resolve("kafka"), 1, heap, Map.of()))) {
-                    kafka(node);
-                }
-            }
-        } finally {
-            Directories.remove(directory);
+    protected void run() throws Exception {
+        try (Testbed node = nodeOptions.braid(newDirectory(), 1, sorted ? SORTING : Map.of())) {
+            braid(node);
         }
-        return 0;
+        if (besideKafka.isPresent()) {
+            try (Testbed node = Testbed.kafka(besideKafka.get(), newDirectory(), 1, nodeOptions.heap, Map.of())) {
+                kafka(node);
+            }
+        }
     }
 
-    private void braid(LocalCluster node) throws Exception {
-        node.killOnExit().start();
+    private void braid(Testbed node) throws Exception {
+        node.start();
         LoadTopics many = fill(node, topics, false);
-        try (Admin admin = node.brokers().admin()) {
-            int shards = AdminCalls.createView(admin, VIEW, PREFIX + "-");
-            AdminCalls.create(admin, new NewTopic(ORDINARY, shards, (short) 1));
-        }
-        fillOrdinary(node);
+        int shards = AdminCalls.createView(node.adminClient(), VIEW, PREFIX + "-");
+        LoadTopics ordinary = new LoadTopics(ORDINARY, shards, shards, 1);
+        ordinary.create(node.adminClient());
+        log("filling an ordinary topic");
+        Backlog.fill(ProducerSettings.of(node.brokers()), ordinary, recordBytes, all(topics), this::log);
         if (sorted) {
             sort(node);
         }
-        List<Double> ofTopic = new ArrayList<>();
-        List<Double> ofView = new ArrayList<>();
-        for (int rep = 0; rep <= reps; rep++) {
-            ofTopic.add(read(node, "topic", ORDINARY, rep));
-            ofView.add(read(node, "view", VIEW, rep));
-        }
-        double topic =
-                Sample.of(ofTopic.subList(1, ofTopic.size())).orElseThrow().median();
-        double view = Sample.of(ofView.subList(1, ofView.size())).orElseThrow().median();
+        List<ResultLine> reads = Results.alternate(List.of("topic", "view"), reps, (source, rep) -> {
+            List<String> names = source.equals("view") ? List.of(VIEW) : ordinary.names();
+            return read(node, line("braid", source, topics), rep, consumer -> consumer.subscribe(names));
+        });
+        double topic = Results.median(Results.where(reads, "what", "topic"), "recordsPerS");
+        double view = Results.median(Results.where(reads, "what", "view"), "recordsPerS");
         print(line("braid", "ratio", topics)
                 .put("topicRecordsPerS", topic)
                 .put("viewRecordsPerS", view)
                 .put("ratio", view / topic));
         log("writing " + rate + " records per second for " + seconds + " s");
         ResultLine times = line("braid", "latency", topics).put("rate", rate);
-        new ViewLatency(node.bootstrap(), VIEW, many, recordBytes).run(rate, seconds, node.pids(), times);
+        new ViewLatency().run(node, VIEW, many, recordBytes, rate, seconds, times);
         print(times);
     }
 
@@ -166,19 +142,6 @@ public final class ViewsCommand extends PerfCommand {
             filler.fillWhenReady(round, TIMEOUT, () -> {});
         }
         return many;
-    }
-
-    private void fillOrdinary(LocalCluster node) {
-        log("filling an ordinary topic");
-        SendFailures failures = new SendFailures();
-        byte[] value = new byte[recordBytes];
-        try (LoadProducer producer = ClientKind.KAFKA.producer(ProducerSettings.of(node.brokers()))) {
-            for (long i = 0; i < all(topics); i++) {
-                producer.send(ORDINARY, LoadProducer.ANY_PARTITION, value, failures);
-            }
-            producer.flush();
-        }
-        failures.throwIfAny("cannot fill the ordinary topic");
     }
 
     private long all(int ofTopics) {
@@ -206,31 +169,23 @@ public final class ViewsCommand extends PerfCommand {
                 .collect(Collectors.joining("\n"));
     }
 
-    private double read(LocalCluster node, String description, String topic, int rep) {
-        log("reading the " + description + (rep == 0 ? " (warm-up)" : ""));
-        ResultLine line = line("braid", description, topics).put("rep", rep);
-        double perSecond = new GroupConsumption(
-                        node.bootstrap(), members, consumer -> consumer.subscribe(List.of(topic)), all(topics))
-                .run(node.pids(), TIMEOUT, line);
+    private ResultLine read(
+            LocalCluster node, ResultLine line, int rep, Consumer<KafkaConsumer<byte[], byte[]>> subscription) {
+        log("reading the " + line.string("what") + (rep == 0 ? " (warm-up)" : ""));
+        new GroupConsumption(node.bootstrap(), members, subscription, all((int) line.number("topics")))
+                .run(node.pids(), TIMEOUT, line.put("rep", rep));
         if (rep > 0) {
             print(line);
         }
-        return perSecond;
+        return line;
     }
 
     private void kafka(LocalCluster node) throws Exception {
-        node.killOnExit().start();
+        node.start();
         fill(node, kafkaTopics, true); // Kafka may reject the first writes, so retries must be idempotent.
         for (int rep = 1; rep <= reps; rep++) {
-            log("reading Kafka's topics with a pattern subscription");
-            ResultLine line = line("kafka", "pattern", kafkaTopics).put("rep", rep);
-            new GroupConsumption(
-                            node.bootstrap(),
-                            members,
-                            consumer -> consumer.subscribe(Pattern.compile(PREFIX + "-.*")),
-                            all(kafkaTopics))
-                    .run(node.pids(), TIMEOUT, line);
-            print(line);
+            Pattern all = Pattern.compile(PREFIX + "-.*");
+            read(node, line("kafka", "pattern", kafkaTopics), rep, consumer -> consumer.subscribe(all));
         }
     }
 

@@ -2,6 +2,7 @@ package io.braid.perf.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.perf.measure.ResultLine;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ class MetricChangeTest {
                 Map.of("case", "load", "broker", "braid", field, first),
                 Map.of("case", "load", "broker", "braid", field, second),
                 Map.of("case", "other", "broker", "braid", field, 100));
-        assertThat(MetricChange.of("load", lines))
+        assertThat(MetricChange.of("load", lines.stream().map(ResultLine::new).toList()))
                 .extracting(change -> change.regressed(5))
                 .containsExactly(regressed);
     }

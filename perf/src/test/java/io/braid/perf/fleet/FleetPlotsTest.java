@@ -2,10 +2,10 @@ package io.braid.perf.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.perf.measure.ResultLine;
 import io.braid.perf.plot.Plot;
 import io.braid.perf.plot.Plot.Line;
 import io.braid.perf.plot.Plot.Point;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class FleetPlotsTest {
 
     @Test
     void latestResultIsPlottedAndKafkaEndsWhereItStopped() {
-        Map<String, Object> stopped = line("kafka", 100_000, 99);
+        ResultLine stopped = line("kafka", 100_000, 99);
         stopped.put("stopped", "too many open files");
 
         List<Plot> plots = new FleetPlots(List.of(
@@ -35,9 +35,9 @@ class FleetPlotsTest {
 
     @Test
     void scalingChartNamesWhereABrokerStopped() {
-        Map<String, Object> reached = line("kafka", 1_000, 40);
+        ResultLine reached = line("kafka", 1_000, 40);
         reached.put("heapAfterGcBytes", 200_000_000L);
-        Map<String, Object> stopped = line("kafka", 100_000, 99);
+        ResultLine stopped = line("kafka", 100_000, 99);
         stopped.put("stopped", "too many open files: 20,000 descriptors were open");
 
         assertThat(new FleetPlots(List.of(reached, stopped)).plots())
@@ -47,8 +47,8 @@ class FleetPlotsTest {
                 .containsExactly("Apache Kafka (did not reach 100,000: too many open files)");
     }
 
-    private static Map<String, Object> line(String broker, long partitions, double cpuMicros) {
-        return new HashMap<>(Map.of(
+    private static ResultLine line(String broker, long partitions, double cpuMicros) {
+        return new ResultLine(Map.of(
                 "workload",
                 "fleet",
                 "broker",

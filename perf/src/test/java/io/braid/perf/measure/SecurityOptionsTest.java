@@ -13,7 +13,7 @@ import picocli.CommandLine;
 class SecurityOptionsTest {
 
     private static String bootstrap(String... arguments) {
-        return CommandLine.populateCommand(new LoadOptions(), arguments)
+        return CommandLine.populateCommand(new BrokerOptions(), arguments)
                 .brokers()
                 .bootstrap();
     }

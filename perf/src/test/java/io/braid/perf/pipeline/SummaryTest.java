@@ -10,13 +10,15 @@ import org.junit.jupiter.api.Test;
 class SummaryTest {
     @Test
     void mediansAreComparedWithTheSmallestSize() {
-        Summary summary = new Summary("kafka", Scenario.BACKLOG);
-        summary.add(10_000, Map.of("recordsPerS", 10L));
-        List.of(90.0, 10.0, 20.0).forEach(speed -> summary.add(1_000, Map.of("recordsPerS", speed)));
-
-        assertThat(ResultLine.parse(summary.lines().get(1).text()))
+        List<ResultLine> runs = List.of(run(10_000, 10L), run(1_000, 90.0), run(1_000, 10.0), run(1_000, 20.0));
+        assertThat(ResultLine.parse(
+                        Summary.of("kafka", Scenario.BACKLOG, runs).get(1).text()))
                 .containsEntry("partitions", 10_000L)
                 .containsEntry("recordsPerSRatio", 0.5)
                 .doesNotContainKey("speedOfView");
+    }
+
+    private static ResultLine run(int partitions, Number speed) {
+        return new ResultLine(Map.of("partitions", partitions, "recordsPerS", speed));
     }
 }

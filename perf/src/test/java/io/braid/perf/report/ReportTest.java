@@ -2,6 +2,7 @@ package io.braid.perf.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.perf.measure.Results;
 import java.awt.image.BufferedImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ class ReportTest {
     @Test
     void invalidJsonIsReportedWithItsLineNumber() throws IOException {
         Path broken = Files.writeString(directory.resolve("raw.jsonl"), "{\"workload\":\"machine\"}\n{\"work");
-        assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> Result.read(broken)))
+        assertThat(org.assertj.core.api.Assertions.catchThrowable(() -> Results.read(broken)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("raw.jsonl line 2");
     }

@@ -6,6 +6,8 @@ import io.braid.client.routing.BrokerNode;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
+import io.braid.perf.measure.Acknowledgments;
+import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,22 +24,15 @@ class RoutingComparisonTest {
     @TempDir
     private Path directory;
 
-    /** Partition 0 has a latency of 2 ms. Partition 1 has a latency of 40 ms between 1,000 and 1,100 ms. */
-    private static final class Two implements Latencies {
-        @Override
-        public double[] ascendingMs() {
-            return new double[] {1, 2, 2, 40};
+    /** Partition 0 has latencies of up to 2 ms. Partition 1 has one of 40 ms between 1,000 and 1,100 ms. */
+    private static Acknowledgments two() {
+        FixedSchedule schedule = new FixedSchedule(0, 100);
+        Acknowledgments ledger = new Acknowledgments(schedule, 1_000, 2);
+        long[] latencyMs = {1, 2, 2, 40};
+        for (int i = 0; i < latencyMs.length; i++) {
+            ledger.onCompletion(i, schedule.dueNs(i) + latencyMs[i] * 1_000_000, true);
         }
-
-        @Override
-        public double longestMs(int partition, long fromMs, long toMs) {
-            return partition == 1 && fromMs < 1_100 && toMs > 1_000 ? 40 : 2;
-        }
-
-        @Override
-        public int failed() {
-            return 0;
-        }
+        return ledger;
     }
 
     @Test
@@ -50,7 +45,7 @@ class RoutingComparisonTest {
                 RoutingMode.WATCH,
                 List.of(new LeaderChange(0, 5, 2, 1_000), new LeaderChange(1, 7, 3, 1_000)),
                 arrivals,
-                new Two(),
+                two(),
                 500,
                 3);
 
@@ -67,7 +62,11 @@ class RoutingComparisonTest {
                 .containsEntry("extraMaxMs", 38.0)
                 .containsEntry("latencyP50Ms", 2.0);
         assertThat(comparison.good()).isTrue();
-        assertThat(comparison.tableRow()).isEqualTo("| watch | 2 | 1.50 | 0 | 10, 30 | 0.0, 38.0 |");
+        assertThat(RoutingExperiment.table("routing table", "way", List.of(new ResultLine(line)))
+                        .lines()
+                        .skip(2))
+                .map(row -> row.split("\\|", -1)[2].strip())
+                .containsExactly("2", "1.50", "0", "10", "30", "0", "38");
     }
 
     @Test
@@ -76,12 +75,12 @@ class RoutingComparisonTest {
         EpochArrivalTimes arrivals = new EpochArrivalTimes("t", 2);
         arrivals.see(0, 4, 900);
 
-        assertThat(new RoutingComparison(RoutingMode.WATCH, changes, arrivals, new Two(), 500, 0).good())
+        assertThat(new RoutingComparison(RoutingMode.WATCH, changes, arrivals, two(), 500, 0).good())
                 .isFalse();
-        assertThat(new RoutingComparison(RoutingMode.ERROR, changes, arrivals, new Two(), 500, 0).good())
+        assertThat(new RoutingComparison(RoutingMode.ERROR, changes, arrivals, two(), 500, 0).good())
                 .as("only the watch guarantees to see every change")
                 .isTrue();
-        assertThat(new RoutingComparison(RoutingMode.WATCH, List.of(), arrivals, new Two(), 500, 0).good())
+        assertThat(new RoutingComparison(RoutingMode.WATCH, List.of(), arrivals, two(), 500, 0).good())
                 .as("no leader changed")
                 .isFalse();
     }

@@ -2,6 +2,7 @@ package io.braid.perf.scaling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.perf.measure.ResultLine;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,8 @@ class PeerTableTest {
                 Map.of("broker", "a", "topicsPerS", 400, "recordsPerS", 300, "readP50Ms", 9),
                 Map.of("broker", "b", "topicsPerS", 10, "readP50Ms", 3));
 
-        assertThat(PeerTable.of(1_000, results).lines())
+        assertThat(PeerTable.of(1_000, results.stream().map(ResultLine::new).toList())
+                        .lines())
                 .containsExactly(
                         "| 1,000 topics | braid | a | b | Braid against the best peer |",
                         "|---|---|---|---|---|",
@@ -30,7 +32,7 @@ class PeerTableTest {
                 Map.of("broker", "braid", "stopped", "timed out", "partitionsMade", 2_000L),
                 Map.of("broker", "a", "topicsPerS", 400));
 
-        assertThat(PeerTable.of(9_000, results))
+        assertThat(PeerTable.of(9_000, results.stream().map(ResultLine::new).toList()))
                 .contains("| - | 400 | **Loses: no result** |", "braid stopped with 2,000 topics: timed out.");
     }
 }

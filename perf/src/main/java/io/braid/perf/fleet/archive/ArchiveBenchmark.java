@@ -1,10 +1,9 @@
 package io.braid.perf.fleet.archive;
 
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps.StepFailed;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,9 +14,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The options and the error handling that the archive benchmarks share. */
-abstract class ArchiveBenchmark extends PerfCommand {
-    static final double GB = 1e9;
-    static final double MB = 1e6;
+abstract class ArchiveBenchmark extends Benchmark {
     static final int LARGE_BATCH_BYTES = 128 << 10;
     static final String UPLOAD_INTERVAL = "remote.storage.upload.interval.ms";
     static final String DELAY = "remote.storage.testing.delay.ms";
@@ -50,27 +47,25 @@ abstract class ArchiveBenchmark extends PerfCommand {
     @Option(names = "--limit", paramLabel = "SECONDS", description = "Fail if a step makes no progress for this long.")
     private int limitSeconds = 120;
 
-    /** Validates the options, runs the benchmark and adds its results. */
+    /** Runs the benchmark and adds its results. */
     abstract void measure(ResultLine line) throws Exception;
 
     @Override
-    public final Integer call() throws Exception {
-        requirePositive("--limit", limitSeconds);
+    protected final Path temporaryParent() {
+        return data;
+    }
+
+    @Override
+    protected final void run() throws Exception {
         require(Files.isDirectory(data), "--data " + data + " is not a directory");
         ResultLine line =
                 new ResultLine("archive-" + spec.name()).put("broker", "braid").put("heap", heap);
         try {
             measure(line);
+            print(line.put("good", true));
         } catch (StepFailed e) {
-            print(line.put("good", false).put("stopped", e.step() + ": " + e.getMessage()));
-            return 1;
+            print(line.put("good", check(false)).put("stopped", e.step() + ": " + e.getMessage()));
         }
-        print(line.put("good", true));
-        return 0;
-    }
-
-    final void requirePositive(String option, Number value) {
-        require(value.doubleValue() > 0, option + " must be positive, but is " + value);
     }
 
     /** Rejects a run that would fill the disk. */
@@ -88,14 +83,9 @@ abstract class ArchiveBenchmark extends PerfCommand {
 
     /** Runs a measurement on new nodes, which it must start. Only a failed run leaves files: the nodes' logs. */
     final void onNodes(int count, Measurement measurement) throws Exception {
-        Path directory = Files.createTempDirectory(data.toAbsolutePath(), "braid-archive-");
-        var setup = new BraidNodes.Setup(BraidNodes.command(), directory, count, heap, Map.of());
-        try (ArchiveNodes nodes = new ArchiveNodes(setup, settings, Duration.ofSeconds(limitSeconds), err())) {
+        Testbed cluster = Testbed.braid(newDirectory(), count, heap, Map.of());
+        try (ArchiveNodes nodes = new ArchiveNodes(cluster, settings, Duration.ofSeconds(limitSeconds), this::log)) {
             measurement.run(nodes);
-        } catch (Exception e) {
-            log("failed; the node logs are in " + directory);
-            throw e;
         }
-        Directories.remove(directory);
     }
 }

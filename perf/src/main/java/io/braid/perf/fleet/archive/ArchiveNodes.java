@@ -1,21 +1,18 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
-import io.braid.perf.fleet.Steps;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PageCache;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeMetrics;
-import io.braid.perf.nodes.Ports;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps;
+import io.braid.perf.nodes.Steps.StepFailed;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -46,26 +44,20 @@ final class ArchiveNodes implements AutoCloseable {
             "backup.interval.ms", "-1");
 
     private final LocalCluster cluster;
-    private final String voters;
     private final Path store;
     private final Map<String, String> overrides;
     private final Duration limit;
     private final Steps steps;
     private final List<Fleet> fleets = new ArrayList<>();
-    private final Thread onExit = new Thread(this::destroy);
 
     /** @param overrides the user's node configuration, which takes precedence over a benchmark's */
-    ArchiveNodes(BraidNodes.Setup setup, Map<String, String> overrides, Duration limit, PrintWriter err)
+    ArchiveNodes(Testbed cluster, Map<String, String> overrides, Duration limit, Consumer<String> log)
             throws IOException {
+        this.cluster = cluster;
         this.overrides = overrides;
         this.limit = limit;
-        Ports ports = Ports.free(setup.nodes());
-        cluster = BraidNodes.cluster(setup, ports, node -> "127.0.0.1", node -> "127.0.0.1", node -> "");
-        voters = BraidNodes.voters(ports, List.of(1));
-        store = Files.createDirectory(setup.directory().resolve("store"));
-        steps = new Steps(
-                err, "archive", limit, () -> !cluster.unexpectedExits().isEmpty());
-        Runtime.getRuntime().addShutdownHook(onExit);
+        store = cluster.own(Files.createDirectory(cluster.directory().resolve("store")));
+        steps = cluster.steps(log, limit.plus(Steps.GRACE));
     }
 
     LocalCluster cluster() {
@@ -84,7 +76,7 @@ final class ArchiveNodes implements AutoCloseable {
     double start(int node, boolean withStore, Map<String, String> settings) throws StepFailed {
         Map<String, String> all = new HashMap<>(DEFAULTS);
         all.put("process.roles", node == 1 ? "broker,controller" : "broker");
-        all.put("controller.quorum.voters", voters);
+        all.put("controller.quorum.voters", BraidNodes.voters(cluster.ports(), List.of(1)));
         all.put(URL, store.toUri().toString());
         all.putAll(settings);
         all.putAll(overrides);
@@ -161,7 +153,7 @@ final class ArchiveNodes implements AutoCloseable {
 
     /** Waits until all records are in the store, and returns the seconds waited. */
     double awaitUploads() throws StepFailed {
-        return steps.run("waiting for uploads", 0, () -> {
+        return steps.run("waiting for uploads", () -> {
             Thread.sleep(NodeMetrics.MAX_AGE_MS - UPLOAD_POLL_MS);
             NodeMetrics now;
             do {
@@ -174,7 +166,7 @@ final class ArchiveNodes implements AutoCloseable {
 
     /** Waits until the nodes use little CPU and no longer free disk space. */
     void awaitQuiet() throws StepFailed {
-        steps.run("waiting for background work", 0, () -> {
+        steps.run("waiting for background work", () -> {
             UsageWindow.Usage usage;
             do {
                 steps.progress().set(localBytes());
@@ -192,27 +184,12 @@ final class ArchiveNodes implements AutoCloseable {
 
     /** Evicts a directory's files from the page cache. */
     void evict(Path directory) throws StepFailed {
-        steps.run("evicting files from the page cache", 0, () -> PageCache.evict(directory));
-    }
-
-    /** Kills the nodes, and deletes their data and the store. */
-    private synchronized void destroy() {
-        cluster.close();
-        try {
-            for (int node = 1; node <= cluster.size(); node++) {
-                Directories.remove(cluster.data(node));
-            }
-            Directories.remove(store);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        steps.run("evicting files from the page cache", () -> PageCache.evict(directory));
     }
 
     @Override
     public void close() {
-        steps.close();
-        destroy();
+        cluster.close();
         fleets.forEach(Fleet::close);
-        Runtime.getRuntime().removeShutdownHook(onExit);
     }
 }

@@ -2,6 +2,7 @@ package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.ProcessStats;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.NodeMetrics;
@@ -22,6 +23,7 @@ final class CapacityCommand extends ArchiveBenchmark {
     @Option(names = "--partitions", description = "Number of partitions.")
     private int partitions = 1_000_000;
 
+    @Range(min = RecordPattern.MIN_VALUE_BYTES, max = 1_000_000)
     @Option(names = "--record-bytes", description = "Value size; each record is a batch.")
     private int recordBytes = 1024;
 
@@ -33,13 +35,7 @@ final class CapacityCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--gb", gb);
-        requirePositive("--partitions", partitions);
-        requirePositive("--local-mib", localMib);
-        requirePositive("--idle-seconds", idleSeconds);
-        require(
-                recordBytes >= RecordPattern.MIN_VALUE_BYTES && recordBytes <= MB,
-                "--record-bytes must be from 16 to 1000000, but is " + recordBytes);
+
         requireSpace(2 * Math.max(gb * GB, (double) partitions * recordBytes));
         long perPartition = ((long) localMib << 20) / partitions;
         line.put("partitions", partitions)

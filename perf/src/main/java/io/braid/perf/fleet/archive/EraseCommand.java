@@ -5,7 +5,7 @@ import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.NodeMetrics;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps.StepFailed;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -55,10 +55,6 @@ final class EraseCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--keys", keys);
-        requirePositive("--gb", gb);
-        requirePositive("--rate", rate);
-        requirePositive("--seconds", seconds);
         requireSpace(4 * gb * GB);
         line.put("keys", keys).put("gb", gb).put("rate", rate).put("local", local);
         onNodes(1, created -> {
@@ -135,15 +131,7 @@ final class EraseCommand extends ArchiveBenchmark {
 
     private double p99MsDuring(String step, int perSecond, Driver.Task task) throws StepFailed {
         LatencyRecorder latencies = new LatencyRecorder();
-        nodes.steps().run(step, 0, () -> {
-            Driver driver = new Driver().start(step, task);
-            try {
-                live.writeUntil(perSecond, driver::isDone, latencies);
-                driver.finish();
-            } finally {
-                driver.interrupt();
-            }
-        });
+        live.writeDuring(step, perSecond, task, latencies);
         return latencies.percentileMs(99);
     }
 

@@ -1,20 +1,20 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
-import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
 import io.braid.perf.measure.TimerDelays;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.NodeMetrics;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps.StepFailed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,6 +36,7 @@ final class ReadsCommand extends ArchiveBenchmark {
     @Option(names = "--partitions", description = "Number of cold partitions.")
     private int partitions = 20_000;
 
+    @Range(min = 0)
     @Option(names = "--delay-ms", description = "Delay of every request to the store.")
     private int delayMs = 30;
 
@@ -58,12 +59,7 @@ final class ReadsCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--gb", gb);
-        requirePositive("--partitions", partitions);
-        requirePositive("--rate", rate);
-        requirePositive("--rounds", rounds);
-        requirePositive("--seconds", seconds);
-        require(delayMs >= 0, "--delay-ms must not be negative, but is " + delayMs);
+
         requireSpace(3 * gb * GB);
         line.put("delayMs", delayMs).put("rate", rate);
         onNodes(1, created -> {
@@ -149,20 +145,12 @@ final class ReadsCommand extends ArchiveBenchmark {
         return all;
     }
 
-    private static double median(List<Round> all, Function<Round, Double> value) {
-        return Sample.of(all.stream().map(value).toList()).orElseThrow().median();
+    private static double median(List<Round> all, ToDoubleFunction<Round> value) {
+        return Sample.of(all, value).median();
     }
 
     private double readWhileProducing(String step, LatencyRecorder latencies) throws StepFailed {
-        return nodes.steps().run(step, 0, () -> {
-            Driver read = new Driver().start("catch-up", busy::verify);
-            try {
-                live.writeUntil(rate, read::isDone, latencies);
-                read.finish();
-            } finally {
-                read.interrupt();
-            }
-        });
+        return live.writeDuring(step, rate, busy::verify, latencies);
     }
 
     /** Counts all requests that the first fetch of a partition causes, including read-ahead. */

@@ -2,10 +2,11 @@ package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.LiveDirectory;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps.StepFailed;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -32,15 +33,13 @@ final class ReplaceCommand extends ArchiveBenchmark {
     @Option(names = "--partitions", description = "Number of partitions.")
     private int partitions = 240;
 
+    @Range(min = 0)
     @Option(names = "--delay-ms", description = "Delay of the new broker's requests to the store.")
     private int delayMs = 30;
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--gb", gb);
-        requirePositive("--tail-gb", tailGb);
-        requirePositive("--partitions", partitions);
-        require(delayMs >= 0, "--delay-ms must not be negative, but is " + delayMs);
+
         requireSpace(2.5 * (gb + tailGb) * GB);
         onNodes(2, nodes -> {
             nodes.start(1, false, Map.of());
@@ -99,7 +98,7 @@ final class ReplaceCommand extends ArchiveBenchmark {
 
     /** Returns the new broker's shards to it, and reads the oldest records of some partitions. */
     private void verify(ArchiveNodes nodes, Fleet fleet) throws StepFailed {
-        nodes.steps().run("reading from the new broker", 0, () -> {
+        nodes.steps().run("reading from the new broker", () -> {
             try (Admin admin = nodes.brokers().admin()) {
                 admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
             }

@@ -25,8 +25,6 @@ final class RestoreTopicCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--topics", topics);
-        requirePositive("--records", records);
         double bytes = (double) topics * records * RECORD_BYTES;
         requireSpace(3 * bytes);
         onNodes(1, nodes -> {

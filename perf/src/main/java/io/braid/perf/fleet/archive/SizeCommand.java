@@ -35,8 +35,6 @@ final class SizeCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--partitions", partitions);
-        requirePositive("--records", records);
         onNodes(1, nodes -> {
             nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "10000", "remote.storage.compression", "zstd"));
             Fleet fleet = nodes.fleet("devices", partitions, RecordPattern.MIN_VALUE_BYTES, Map.of());

@@ -5,10 +5,9 @@ import io.braid.perf.measure.Backlog;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
-import io.braid.perf.measure.ProgressLines;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
-import io.braid.perf.nodes.TimeLimit.StepFailed;
+import io.braid.perf.nodes.Steps.StepFailed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,9 +46,6 @@ final class UploadCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        requirePositive("--gb", gb);
-        requirePositive("--small-gb", smallGb);
-        requirePositive("--partitions", partitions);
         requireSpace(4 * (gb + 2 * smallGb) * GB);
         List<Cost> large = new ArrayList<>();
         List<Cost> small = new ArrayList<>();
@@ -78,15 +74,7 @@ final class UploadCommand extends ArchiveBenchmark {
                 .topics();
         return bytes -> {
             long records = (long) Math.ceil(bytes / LARGE_RECORD_BYTES);
-            Backlog.fill(
-                    ProducerSettings.of(nodes.brokers()),
-                    topics,
-                    LARGE_RECORD_BYTES,
-                    records,
-                    sent -> new ProgressLines(
-                            err(),
-                            "archive: writing records,",
-                            () -> String.format(Locale.ROOT, "%,d of %,d", sent.getAsLong(), records)));
+            Backlog.fill(ProducerSettings.of(nodes.brokers()), topics, LARGE_RECORD_BYTES, records, this::log);
             return records * LARGE_RECORD_BYTES;
         };
     }

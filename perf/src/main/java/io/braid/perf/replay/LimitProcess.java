@@ -2,23 +2,21 @@ package io.braid.perf.replay;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Commands;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 
 /** A {@link LimitServer} in a child process, with its files in the temporary directory. */
-final class LimitTarget implements Target {
-    private final int partitions;
+final class LimitProcess implements Closeable {
     private final Process process;
 
-    LimitTarget(int partitions) throws IOException {
-        this.partitions = partitions;
+    LimitProcess(int partitions) throws IOException {
+
         process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Commands.JAVA,
                         "-Xms256m",
                         "-Xmx1g",
                         "-Xmn128m",
@@ -35,30 +33,18 @@ final class LimitTarget implements Target {
                 .start();
     }
 
-    @Override
-    public String topic() {
-        return "perf-replay";
-    }
-
-    @Override
-    public ResultLine line(String workload) {
-        return new ResultLine(workload).put("broker", "limit");
-    }
-
-    @Override
-    public List<Long> pids() {
+    List<Long> pids() {
         return List.of(process.pid());
     }
 
-    @Override
-    public List<InetSocketAddress> create() throws IOException {
+    /** Waits until the server listens. */
+    InetSocketAddress address() throws IOException {
         String port = process.inputReader(UTF_8)
                 .lines()
                 .filter(line -> line.matches("\\d+"))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the minimal server did not start"));
-        return Collections.nCopies(
-                partitions, new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port)));
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port));
     }
 
     @Override

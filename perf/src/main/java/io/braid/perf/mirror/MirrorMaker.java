@@ -5,13 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Copies with one MirrorMaker 2 worker, tuned for throughput: large batches and fetches, one task per processor, and no
- * heartbeats or checkpoints. Used by one thread.
+ * heartbeats or checkpoints. Stateless.
  */
-final class MirrorMakerCopier implements Copier {
+final class MirrorMaker {
     private static final String SETTINGS =
             """
             clusters=source,target
@@ -39,25 +38,11 @@ final class MirrorMakerCopier implements Copier {
             target.producer.compression.type=%s
             """;
 
-    private final Path kafkaHome;
-    private final Path directory;
-    private final String compression;
-    private Optional<Process> worker = Optional.empty();
+    private MirrorMaker() {}
 
     /** @param compression the codec of the source's batches, with which the worker compresses the records again */
-    MirrorMakerCopier(Path kafkaHome, Path directory, String compression) {
-        this.kafkaHome = kafkaHome;
-        this.directory = directory;
-        this.compression = compression;
-    }
-
-    @Override
-    public String name() {
-        return "mirror-maker";
-    }
-
-    @Override
-    public void start(String source, String target) throws IOException {
+    static Process start(Path kafkaHome, Path directory, String source, String target, String compression)
+            throws IOException {
         Path settings = directory.resolve("mirror-maker.properties");
         Files.writeString(
                 settings,
@@ -75,16 +60,6 @@ final class MirrorMakerCopier implements Copier {
                 .redirectOutput(directory.resolve("mirror-maker.log").toFile())
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
-        worker = Optional.of(started);
-    }
-
-    @Override
-    public List<Long> pids() {
-        return worker.map(Process::pid).stream().toList();
-    }
-
-    @Override
-    public void close() {
-        worker.ifPresent(process -> process.destroyForcibly().onExit().join());
+        return started;
     }
 }
