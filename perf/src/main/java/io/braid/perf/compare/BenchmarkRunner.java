@@ -3,14 +3,14 @@ package io.braid.perf.compare;
 import io.braid.perf.measure.IdleMachine;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.PerfProcess;
+import io.braid.perf.nodes.Testbed;
 import io.braid.perf.nodes.TlsFiles;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,9 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs the workloads and appends their result lines to a file. The brokers alternate: after each workload if
@@ -49,16 +49,18 @@ final class BenchmarkRunner {
             List<String> brokers,
             int rounds) {}
 
-    /** A broker's nodes, their directory, and the arguments that a client needs to connect. */
-    private record Running(LocalCluster nodes, Path directory, List<String> access) {}
+    /** A broker's nodes, and the arguments that a client needs to use them. */
+    private record Running(Testbed nodes, List<String> access) {}
 
     private final Map<String, Running> running = new HashMap<>();
     private final Setup setup;
     private final ResultFile raw;
     private final PerfProcess tool;
-    private final PrintWriter progress;
+    private final Consumer<String> progress;
 
-    BenchmarkRunner(Setup setup, ResultFile raw, PerfProcess tool, PrintWriter progress) {
+    private int failed;
+
+    BenchmarkRunner(Setup setup, ResultFile raw, PerfProcess tool, Consumer<String> progress) {
         this.setup = setup;
         this.raw = raw;
         this.tool = tool;
@@ -71,15 +73,12 @@ final class BenchmarkRunner {
      * @return the number of failed workloads
      */
     int run(List<Session> sessions, Predicate<Workload> wanted) throws IOException, InterruptedException {
-        int failed = 0;
         for (Session session : sessions) {
+            List<Workload> selected = Results.where(session.workloads(), wanted);
             try {
-                if (session.keepNodes()) {
-                    for (Workload workload : session.workloads()) {
-                        failed += run(session, wanted.and(workload::equals));
-                    }
-                } else {
-                    failed += run(session, wanted);
+                for (List<Workload> together :
+                        session.keepNodes() ? selected.stream().map(List::of).toList() : List.of(selected)) {
+                    alternate(session, together);
                 }
             } finally {
                 stopNodes();
@@ -88,93 +87,80 @@ final class BenchmarkRunner {
         return failed;
     }
 
-    private int run(Session session, Predicate<Workload> wanted) throws IOException, InterruptedException {
-        int failed = 0;
+    private void alternate(Session session, List<Workload> workloads) throws IOException, InterruptedException {
         for (int round = 1; round <= setup.rounds(); round++) {
             for (String broker : setup.brokers()) {
-                List<Workload> open = open(session, wanted, broker, round);
-                if (!open.isEmpty()) {
-                    failed += session.nodes() == 0 || broker.equals(Workload.LIMIT)
-                            ? own(session, open, broker, round)
-                            : withNodes(session, open, broker, round);
+                for (Workload workload : workloads) {
+                    if (workload.brokers().contains(broker) && !raw.isDone(workload, broker, round)) {
+                        measure(session, workload, broker, round);
+                    }
+                }
+                if (!session.keepNodes()) {
+                    stopNodes();
                 }
             }
         }
-        return failed;
     }
 
-    private List<Workload> open(Session session, Predicate<Workload> wanted, String broker, int round) {
-        return session.workloads().stream()
-                .filter(wanted)
-                .filter(workload -> workload.brokers().contains(broker))
-                .filter(workload -> !raw.isDone(workload, broker, round))
-                .toList();
-    }
-
-    private int withNodes(Session session, List<Workload> open, String broker, int round)
+    private void measure(Session session, Workload workload, String broker, int round)
             throws IOException, InterruptedException {
-
-        Running cluster = running.containsKey(broker) ? running.get(broker) : startAndWarmUp(session, broker, round);
-        int failed = 0;
-        for (Workload workload : open) {
-            List<String> arguments = naming(cluster.nodes(), broker, cluster.access(), workload.arguments());
+        List<String> arguments = new ArrayList<>(workload.arguments());
+        List<Long> pids = List.of();
+        if (broker.equals(Workload.LIMIT)) {
+            arguments.add("--limit");
+        } else if (session.nodes() > 0) {
+            Running cluster =
+                    running.containsKey(broker) ? running.get(broker) : startAndWarmUp(session, broker, round);
+            arguments.addAll(cluster.access());
             Collections.replaceAll(
-                    arguments, Workloads.DATA, cluster.directory().toString());
-            failed += one(workload, broker, round, cluster.nodes().pids(), arguments);
+                    arguments, Workloads.DATA, cluster.nodes().directory().toString());
+            pids = cluster.nodes().pids();
+        } else {
+            arguments.add("--heap=" + heap(session));
+            if (broker.equals(Workload.KAFKA)) {
+                arguments.addAll(List.of(
+                        "--broker=kafka",
+                        "--kafka-home=" + setup.installations().get(broker)));
+                session.settings(broker).forEach((key, value) -> arguments.add("--set=" + key + "=" + value));
+            }
         }
-        if (!session.keepNodes()) {
-            stopNodes();
-        }
-        return failed;
+        runCommand(workload, broker, round, pids, arguments);
     }
 
     private Running startAndWarmUp(Session session, String broker, int round) throws IOException, InterruptedException {
-        say(broker + ": starting " + session.name());
+        progress.accept(broker + ": starting " + session.name());
         Path directory = Files.createTempDirectory("braid-compare-");
-        Optional<TlsFiles> tls = session.tls() ? Optional.of(TlsFiles.generate(directory)) : Optional.empty();
-        LocalCluster nodes = cluster(
-                        session,
-                        broker,
-                        directory,
-                        tls.map(TlsFiles::nodeSettings).orElse(Map.of()))
-                .killOnExit();
-        List<String> access = tls.map(
-                        files -> List.of("--command-config", files.client().toString()))
-                .orElse(List.of());
-        Running cluster = new Running(nodes, directory, access);
-        running.put(broker, cluster);
-        start(session, nodes, broker, round);
-        for (List<String> warmUp : session.warmUp()) {
-            tool.run(naming(nodes, broker, access, warmUp));
+        Map<String, String> settings = session.settings(broker);
+        List<String> access = new ArrayList<>();
+        if (session.tls()) {
+            TlsFiles tls = TlsFiles.generate(directory);
+            settings.putAll(tls.nodeSettings());
+            access.add("--command-config=" + tls.client());
         }
-        return cluster;
+        Testbed nodes = new Testbed(cluster(session, broker, directory, settings));
+        nodes.own(directory);
+        running.put(broker, new Running(nodes, access));
+        start(session, nodes, broker, round);
+        access.addAll(List.of("--bootstrap=" + nodes.bootstrap(), "--broker=" + broker));
+        nodes.pids().forEach(pid -> access.add("--pid=" + pid));
+        for (List<String> warmUp : session.warmUp()) {
+            tool.run(Stream.concat(warmUp.stream(), access.stream()).toList());
+        }
+        return running.get(broker);
     }
 
-    private void stopNodes() throws IOException {
-        for (Running cluster : running.values()) {
-            cluster.nodes().close();
-            Directories.remove(cluster.directory());
-        }
+    private void stopNodes() {
+        running.values().forEach(cluster -> cluster.nodes().close());
         running.clear();
     }
 
-    private LocalCluster cluster(Session session, String broker, Path directory, Map<String, String> tls)
+    private LocalCluster cluster(Session session, String broker, Path directory, Map<String, String> all)
             throws IOException, InterruptedException {
-        Map<String, String> all = nodeSettings(session, broker);
-        all.putAll(tls);
         Path installation = setup.installations().get(broker);
         return broker.equals(Workload.KAFKA)
                 ? KafkaNodes.cluster(new KafkaNodes.Setup(installation, directory, session.nodes(), heap(session), all))
                 : BraidNodes.cluster(
                         new BraidNodes.Setup(installation, directory, session.nodes(), heap(session), all));
-    }
-
-    private static Map<String, String> nodeSettings(Session session, String broker) {
-        Map<String, String> all = new TreeMap<>(session.settings());
-        if (broker.equals(Workload.KAFKA)) {
-            all.putAll(session.kafkaSettings());
-        }
-        return all;
     }
 
     private String heap(Session session) {
@@ -205,7 +191,7 @@ final class BenchmarkRunner {
 
     private ResultLine settings(Session session, String broker) {
         List<String> all = new ArrayList<>(List.of("heap=" + heap(session)));
-        nodeSettings(session, broker).forEach((key, value) -> all.add(key + "=" + value));
+        session.settings(broker).forEach((key, value) -> all.add(key + "=" + value));
         if (session.tls()) {
             all.add("ssl.enabled.protocols=TLSv1.3");
         }
@@ -215,80 +201,30 @@ final class BenchmarkRunner {
                 .put("settings", all);
     }
 
-    private int own(Session session, List<Workload> open, String broker, int round)
-            throws IOException, InterruptedException {
-        int failed = 0;
-        for (Workload workload : open) {
-            List<String> arguments = new ArrayList<>(workload.arguments());
-            arguments.addAll(broker.equals(Workload.LIMIT) ? List.of("--limit") : List.of("--heap", heap(session)));
-            if (broker.equals(Workload.KAFKA)) {
-                arguments.addAll(List.of(
-                        "--broker",
-                        broker,
-                        "--kafka-home",
-                        setup.installations().get(broker).toString()));
-                nodeSettings(session, broker)
-                        .forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
-            }
-            failed += one(workload, broker, round, List.of(), arguments);
-        }
-        return failed;
-    }
-
-    private static List<String> naming(LocalCluster nodes, String broker, List<String> access, List<String> arguments) {
-        List<String> all = new ArrayList<>(arguments);
-        all.addAll(access);
-        all.addAll(List.of("--bootstrap", nodes.bootstrap(), "--broker", broker, "--pid"));
-        all.add(nodes.pids().stream().map(String::valueOf).collect(Collectors.joining(",")));
-        return all;
-    }
-
-    /** Runs one workload and returns 1 if it failed, or 0 otherwise. */
-    private int one(Workload workload, String broker, int round, List<Long> pids, List<String> arguments)
+    private void runCommand(Workload workload, String broker, int round, List<Long> pids, List<String> arguments)
             throws IOException, InterruptedException {
         double before = IdleMachine.await(pids, setup.patience());
         if (before >= IdleMachine.BUSY_PERCENT) {
-            say("warning: the machine is busy; other processes use " + Math.round(before) + "% of a core");
+            progress.accept("warning: the machine is busy; other processes use " + Math.round(before) + "% of a core");
         }
-        say(broker + ", round " + round + ": " + workload.name() + ": " + workload.title());
+        progress.accept(broker + ", round " + round + ": " + workload.name() + ": " + workload.title());
         PerfProcess.Outcome outcome = tool.run(arguments);
         List<ResultLine> lines = new ArrayList<>();
         for (Map<String, Object> parsed : outcome.lines()) {
-            lines.add(quick(new ResultLine(String.valueOf(parsed.get("workload")))
-                    .putAll(parsed)
-                    .put("case", caseOf(workload))
-                    .put("title", workload.title())
-                    .put("command", workload.command())
-                    .put("round", round)
-                    .put("otherCpuPercentBefore", before)));
+            lines.add(quick(workload.describe(new ResultLine(parsed), round).put("otherCpuPercentBefore", before)));
         }
         if (outcome.problem().isEmpty() && !lines.isEmpty()) {
             raw.addDone(workload, broker, round, lines);
-            return 0;
+            return;
         }
         String problem = outcome.problem().isEmpty() ? "the command printed no result" : outcome.problem();
-        say(workload.name() + " failed: " + problem);
-        raw.add(List.of(new ResultLine("failed")
-                .put("case", workload.name())
-                .put("title", workload.title())
-                .put("command", workload.command())
-                .put("round", round)
-                .put("broker", broker)
-                .put("problem", problem)));
-        return 1;
-    }
-
-    /** Returns the case name, which is the same for both client libraries. */
-    private static String caseOf(Workload workload) {
-        return workload.name().replace("-own-client", "");
+        progress.accept(workload.name() + " failed: " + problem);
+        ResultLine failure = workload.describe(new ResultLine("failed"), round).put("case", workload.name());
+        raw.add(List.of(failure.put("broker", broker).put("problem", problem)));
+        failed++;
     }
 
     private ResultLine quick(ResultLine line) {
         return setup.quick() ? line.put("quick", true) : line;
-    }
-
-    private void say(String description) {
-        progress.println("compare: " + description);
-        progress.flush();
     }
 }

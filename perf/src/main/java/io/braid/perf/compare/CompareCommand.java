@@ -1,13 +1,14 @@
 package io.braid.perf.compare;
 
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.PerfProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /**
  * {@code braid perf compare}: runs the workloads on both brokers and writes a report. {@code perf/compare.sh} downloads
@@ -27,7 +27,7 @@ import picocli.CommandLine.ParameterException;
         description = "Benchmark Braid and Apache Kafka in turn on this machine. Appends result lines to"
                 + " OUT/raw.jsonl, skipping workloads that it already contains, and writes a report. Requires"
                 + " an idle machine.")
-public final class CompareCommand extends PerfCommand {
+public final class CompareCommand extends Benchmark {
 
     @Option(
             names = "--kafka-home",
@@ -70,6 +70,7 @@ public final class CompareCommand extends PerfCommand {
     @Option(names = "--list", description = "List the workloads and their commands, and exit.")
     private boolean list;
 
+    @OneOf({Workload.BRAID, Workload.KAFKA, Workload.LIMIT})
     @Option(
             names = "--brokers",
             paramLabel = "NAME,...",
@@ -95,37 +96,31 @@ public final class CompareCommand extends PerfCommand {
     private Optional<Path> page = Optional.empty();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         BenchmarkSize size = tiny ? BenchmarkSize.TINY : quick ? BenchmarkSize.QUICK : BenchmarkSize.FULL;
-        int count = rounds.orElse(size.rounds());
-        require(count >= 1, "--rounds must be at least 1, but is " + count);
-        int duration = seconds.orElse(size.seconds());
-        require(duration >= 1, "--seconds must be at least 1, but is " + duration);
-        List<Session> sessions = new Workloads(size.withRounds(count, duration)).sessions();
+        int count = rounds.orElse(size.get("rounds"));
+        int duration = seconds.orElse(size.get("seconds"));
+        List<Session> sessions = new Workloads(size.withSeconds(duration)).sessions();
         rejectIf(all && (core || !only.isEmpty()), "--all cannot be combined with --core or --only");
         validate(sessions);
         if (list) {
             print(sessions, count);
-            return 0;
+            return;
         }
         Path braid = BraidNodes.command();
         Path root = braid.getParent().getParent();
         ResultFile raw = new ResultFile(out.resolve("raw.jsonl"));
-        PrintWriter progress = err();
+
         String options = measurementOptions(duration);
         ResultLine machine = MachineFacts.line(root, Path.of(System.getProperty("java.io.tmpdir")));
-        Optional<String> conflict = raw.conflict(machine);
-        if (conflict.isPresent()) {
-            log("cannot resume " + raw.path() + ": " + conflict.get() + "; choose another --out");
-            return 2;
-        }
+        String conflict = raw.conflict(machine).orElse("");
+        require(conflict.isEmpty(), "cannot resume " + raw.path() + ": " + conflict + "; choose another --out");
         raw.start(machine, options)
-                .ifPresent(first -> progress.printf(
-                        "compare: warning: %s has results for '%s', but this run uses '%s'. Completed rounds are not"
-                                + " repeated, and the report mixes both; choose another --out to keep them apart%n",
-                        raw.path(), first, options));
-        progress.flush();
-        PerfProcess tool = new PerfProcess(braid, clientHeap, progress);
+                .ifPresent(
+                        first -> log("warning: " + raw.path() + " has results for '" + first + "', but this run uses '"
+                                + options + "'. Completed rounds are not repeated, and the report mixes both;"
+                                + " choose another --out to keep them apart"));
+        PerfProcess tool = new PerfProcess(braid, clientHeap, err());
         BenchmarkRunner.Setup setup = new BenchmarkRunner.Setup(
                 Map.of(Workload.BRAID, braid, Workload.KAFKA, kafkaHome.toAbsolutePath()),
                 heap,
@@ -133,8 +128,8 @@ public final class CompareCommand extends PerfCommand {
                 tiny ? Duration.ZERO : Duration.ofSeconds(60),
                 brokers,
                 count);
-        int failed = new BenchmarkRunner(setup, raw, tool, progress).run(sessions, this::selected);
-        return report(tool, raw.path(), out) && failed == 0 ? 0 : 1;
+        int failed = new BenchmarkRunner(setup, raw, tool, this::log).run(sessions, this::selected);
+        check(report(tool, raw.path(), out) && failed == 0);
     }
 
     /** Returns the options that affect the result of a round. */
@@ -149,8 +144,7 @@ public final class CompareCommand extends PerfCommand {
     }
 
     private boolean report(PerfProcess tool, Path raw, Path directory) throws IOException, InterruptedException {
-        List<String> arguments =
-                new java.util.ArrayList<>(List.of("report", raw.toString(), "--out", directory.toString()));
+        List<String> arguments = new ArrayList<>(List.of("report", raw.toString(), "--out", directory.toString()));
         page.ifPresent(file -> arguments.addAll(List.of("--page", file.toString())));
         PerfProcess.Outcome outcome = tool.run(arguments);
         out().println(outcome.problem().isEmpty() ? directory.resolve("README.md") : outcome.problem());
@@ -162,15 +156,7 @@ public final class CompareCommand extends PerfCommand {
                 .flatMap(session -> session.workloads().stream())
                 .map(Workload::name)
                 .collect(Collectors.toSet());
-        only.stream().filter(name -> !names.contains(name)).findFirst().ifPresent(name -> {
-            throw new ParameterException(spec.commandLine(), "unknown workload '" + name + "'; see --all --list");
-        });
-        brokers.stream()
-                .filter(name -> !Workload.WITH_LIMIT.contains(name))
-                .findFirst()
-                .ifPresent(name -> {
-                    throw new ParameterException(spec.commandLine(), "--brokers accepts only braid, kafka and limit");
-                });
+        only.forEach(name -> require(names.contains(name), "unknown workload '" + name + "'; see --all --list"));
     }
 
     private void print(List<Session> sessions, int count) {

@@ -30,7 +30,7 @@ public final class RegressionCommand extends Benchmark {
     private Path release;
 
     @Option(names = "--rounds", paramLabel = "N", description = "Rounds; fewer cause more false alarms.")
-    private int rounds = BenchmarkSize.REGRESSION.rounds();
+    private int rounds = BenchmarkSize.REGRESSION.get("rounds");
 
     @Range(min = 0)
     @Option(names = "--tolerance", paramLabel = "PERCENT", description = "Accepted difference of the medians.")
@@ -54,7 +54,7 @@ public final class RegressionCommand extends Benchmark {
                 Files.isRegularFile(release) && Files.isExecutable(release),
                 "--release must be an executable file, but is " + release);
 
-        Session session = new ReplayWorkloads(tiny ? BenchmarkSize.TINY : BenchmarkSize.REGRESSION).regression();
+        Session session = new Workloads(tiny ? BenchmarkSize.TINY : BenchmarkSize.REGRESSION).regression();
         List<String> names = session.workloads().stream().map(Workload::name).toList();
         require(names.containsAll(only), "--only accepts " + names + ", but is " + only);
         Path directory = out.isPresent() ? out.get() : newDirectory();
@@ -84,7 +84,7 @@ public final class RegressionCommand extends Benchmark {
                 tiny ? Duration.ZERO : Duration.ofSeconds(10),
                 List.of(Workload.RELEASE, Workload.BRAID),
                 rounds);
-        return new BenchmarkRunner(setup, raw, new PerfProcess(braid, Session.DEFAULT_HEAP, err()), err());
+        return new BenchmarkRunner(setup, raw, new PerfProcess(braid, "1g", err()), this::log);
     }
 
     private void report(List<MetricChange> changes) {

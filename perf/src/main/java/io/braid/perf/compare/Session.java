@@ -2,59 +2,31 @@ package io.braid.perf.compare;
 
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Workloads that share one cluster and one warm-up. Immutable.
+ * Workloads that share one cluster and one warm-up.
  *
- * @param name the display name
  * @param nodes the number of nodes to start, or 0 if the commands start their own
- * @param tls whether clients connect with TLS 1.3
- * @param keepNodes whether the nodes start once for all rounds, and idle while another broker is measured
  * @param heap the default heap size per node
- * @param settings additional settings for all nodes
- * @param kafkaSettings additional settings for Apache Kafka nodes
  * @param warmUp the commands whose results are discarded
  */
 record Session(
-        String name,
-        int nodes,
-        boolean tls,
-        boolean keepNodes,
-        String heap,
-        Map<String, String> settings,
-        Map<String, String> kafkaSettings,
-        List<List<String>> warmUp,
-        List<Workload> workloads) {
-    static final String DEFAULT_HEAP = "1g";
-
-    Session {
-        settings = Map.copyOf(settings);
-        kafkaSettings = Map.copyOf(kafkaSettings);
-        warmUp = List.copyOf(warmUp);
-        workloads = List.copyOf(workloads);
+        String name, int nodes, String heap, List<String> flags, List<List<String>> warmUp, List<Workload> workloads) {
+    /** Returns whether clients connect with TLS 1.3. */
+    boolean tls() {
+        return flags.contains("tls");
     }
-
-    Session(
-            String name,
-            int nodes,
-            boolean tls,
-            Map<String, String> kafkaSettings,
-            List<List<String>> warmUp,
-            List<Workload> workloads) {
-        this(name, nodes, tls, false, DEFAULT_HEAP, Map.of(), kafkaSettings, warmUp, workloads);
+    /** Returns whether the nodes start once for all rounds, and idle while another broker is measured. */
+    boolean keepNodes() {
+        return flags.contains("keep-nodes");
     }
-
-    /** Returns a session whose nodes free a deleted topic before the next measurement, which would otherwise pay for it. */
-    static Session withPromptDeletion(
-            String name,
-            int nodes,
-            boolean tls,
-            boolean keepNodes,
-            List<List<String>> warmUp,
-            List<Workload> workloads) {
-
-        Map<String, String> both = Map.of("log.retention.check.interval.ms", "1000");
-        return new Session(
-                name, nodes, tls, keepNodes, DEFAULT_HEAP, both, Workloads.KAFKA_SETTINGS, warmUp, workloads);
+    /** Returns a new, mutable configuration for a broker's nodes. */
+    Map<String, String> settings(String broker) {
+        Map<String, String> all = new TreeMap<>(broker.equals(Workload.KAFKA) ? Workloads.KAFKA_SETTINGS : Map.of());
+        if (flags.contains("prompt-deletion")) { // Otherwise the next measurement would pay for a deleted topic.
+            all.put("log.retention.check.interval.ms", "1000");
+        }
+        return all;
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.perf.compare;
 
-import java.util.ArrayList;
+import io.braid.perf.measure.ResultLine;
 import java.util.List;
 
 /**
@@ -20,7 +20,6 @@ record Workload(String name, String title, List<String> brokers, List<String> ar
     static final String RELEASE = "release";
 
     static final List<String> BOTH = List.of(BRAID, KAFKA);
-    static final List<String> WITH_LIMIT = List.of(BRAID, KAFKA, LIMIT);
 
     Workload {
         brokers = List.copyOf(brokers);
@@ -31,23 +30,16 @@ record Workload(String name, String title, List<String> brokers, List<String> ar
         return new Workload(name, title, BOTH, List.of(arguments));
     }
 
-    static Workload braidOnly(String name, String title, String... arguments) {
-        return new Workload(name, title, List.of(BRAID), List.of(arguments));
-    }
-
-    /** Replaces the value of {@code --warm-up}, which the arguments must contain. */
-    Workload withWarmUp(int seconds) {
-        List<String> changed = new ArrayList<>(arguments);
-        changed.set(changed.indexOf("--warm-up") + 1, String.valueOf(seconds));
-        return new Workload(name, title, brokers, changed);
-    }
-
-    Workload on(List<String> others) {
-        return new Workload(name, title, others, arguments);
-    }
-
     /** Returns the command line that reproduces the workload. */
     String command() {
         return "bin/braid perf " + String.join(" ", arguments);
+    }
+
+    /** Adds the fields that identify one round. The case is the same for both client libraries. */
+    ResultLine describe(ResultLine line, int round) {
+        return line.put("case", name.replace("-own-client", ""))
+                .put("title", title)
+                .put("command", command())
+                .put("round", round);
     }
 }

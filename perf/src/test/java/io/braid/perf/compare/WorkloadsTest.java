@@ -20,13 +20,12 @@ class WorkloadsTest {
     @Test
     void selectionsNameExistingWorkloads() {
         assertThat(workloads(BenchmarkSize.FULL)).extracting(Workload::name).containsAll(Workloads.CORE);
-        assertThat(new ReplayWorkloads(BenchmarkSize.FULL).regression().workloads())
-                .hasSize(5);
+        assertThat(new Workloads(BenchmarkSize.FULL).regression().workloads()).hasSize(5);
     }
 
     @Test
     void longerRoundsKeepTheWarmUp() {
-        assertThat(workloads(BenchmarkSize.FULL.withRounds(2, 60)))
+        assertThat(workloads(BenchmarkSize.FULL.withSeconds(60)))
                 .filteredOn(one -> one.name().equals("produce-128k"))
                 .flatExtracting(Workload::arguments)
                 .containsSequence("--seconds", "60", "--warm-up", "12");
@@ -44,7 +43,7 @@ class WorkloadsTest {
     void everyCommandParses(BenchmarkSize extent) {
         CommandLine tools = Main.commandLine();
         for (Session session : Stream.concat(
-                        new Workloads(extent).sessions().stream(), Stream.of(new ReplayWorkloads(extent).regression()))
+                        new Workloads(extent).sessions().stream(), Stream.of(new Workloads(extent).regression()))
                 .toList()) {
             List<String> nodes = session.nodes() == 0
                     ? List.of("--heap", "1g")
@@ -83,7 +82,7 @@ class WorkloadsTest {
 
     @Test
     void publishedWorkloadsRunThreeRoundsOfThirtySecondsOnBothBrokers() {
-        assertThat(BenchmarkSize.FULL.rounds()).isEqualTo(3);
+        assertThat(BenchmarkSize.FULL.get("rounds")).isEqualTo(3);
         assertThat(workloads(BenchmarkSize.FULL))
                 .filteredOn(one -> Workloads.PUBLISHED.contains(one.name()))
                 .hasSameSizeAs(Workloads.PUBLISHED)
