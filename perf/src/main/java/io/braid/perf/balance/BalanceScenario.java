@@ -1,7 +1,5 @@
 package io.braid.perf.balance;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.perf.measure.Benchmark;
@@ -13,10 +11,9 @@ import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.nodes.NodeOptions;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -89,17 +86,12 @@ abstract class BalanceScenario extends Benchmark {
     }
 
     final JsonNode get(String path) throws IOException {
-        return new ObjectMapper().readTree(read(1, "/v1/" + path));
+        return new ObjectMapper().readTree(NodeMetrics.get(cluster.admin(1), "/v1/" + path));
     }
 
     /** Returns the sum of a node's series that start with a prefix. */
-    final double metric(int node, String prefix) throws IOException {
-        return read(node, "/metrics")
-                .lines()
-                .filter(line -> line.startsWith(prefix))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .reduce(Double::sum)
-                .orElseThrow(() -> new IOException("node " + node + " has no metric " + prefix));
+    final long metric(int node, String prefix) throws IOException {
+        return NodeMetrics.scrape(cluster.admin(node)).sum(prefix);
     }
 
     /** Returns the number of moves of each kind that any controller has started. */
@@ -107,19 +99,9 @@ abstract class BalanceScenario extends Benchmark {
         Map<String, Long> moves = new LinkedHashMap<>();
         for (String kind : List.of("leadership", "replica", "partition")) {
             for (int node = 1; node <= NODES; node++) {
-                moves.merge(
-                        kind + "Moves",
-                        Math.round(metric(node, "braid_balancer_moves_total{kind=\"" + kind)),
-                        Long::sum);
+                moves.merge(kind + "Moves", metric(node, "braid_balancer_moves_total{kind=\"" + kind), Long::sum);
             }
         }
         return moves;
-    }
-
-    private String read(int node, String path) throws IOException {
-        try (InputStream in =
-                URI.create("http://" + cluster.admin(node) + path).toURL().openStream()) {
-            return new String(in.readAllBytes(), UTF_8);
-        }
     }
 }

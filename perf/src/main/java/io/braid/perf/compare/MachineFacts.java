@@ -1,6 +1,7 @@
 package io.braid.perf.compare;
 
 import io.braid.perf.measure.Commands;
+import io.braid.perf.measure.ProcFiles;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Describes the machine for the report. Files in /proc/sys are read by line: they return data only to the first read
@@ -37,7 +39,9 @@ final class MachineFacts {
                 .put("file system of the data", Files.getFileStore(data).type())
                 .put("JDK", System.getProperty("java.vm.name") + " " + System.getProperty("java.vm.version"))
                 .put("open files (ulimit -Hn)", outputOf("sh", "-c", "ulimit -Hn"))
-                .put("vm.max_map_count", proc("/proc/sys/vm/max_map_count"))
+                .put(
+                        "vm.max_map_count",
+                        field(Path.of("/proc/sys/vm/max_map_count"), "").orElse("unknown"))
                 .put("Braid", commit(root))
                 .put("Apache Kafka", "4.3.1, KRaft");
         readAhead(data).ifPresent(kb -> line.put("read-ahead of the disk, KB", kb));
@@ -58,41 +62,27 @@ final class MachineFacts {
         return outcome.ok() ? outcome.output() : "unknown";
     }
 
-    private static String cpu() throws IOException {
+    private static String cpu() {
         return field(Path.of("/proc/cpuinfo"), "model name").orElse(System.getProperty("os.arch"));
     }
 
-    private static String memory() throws IOException {
-        return field(Path.of("/proc/meminfo"), "MemTotal")
-                .map(text -> text.replaceAll("\\D", ""))
-                .map(kb -> Math.round(Long.parseLong(kb) / 1024.0 / 1024.0) + " GiB")
-                .orElse("unknown");
+    private static String memory() {
+        Long bytes =
+                ProcFiles.counters(ProcFiles.lines(Path.of("/proc/meminfo"))).get("MemTotal");
+        return bytes == null ? "unknown" : Math.round((double) bytes / (1 << 30)) + " GiB";
     }
 
-    private static Optional<String> field(Path file, String name) throws IOException {
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        return Files.readAllLines(file).stream()
+    private static Optional<String> field(Path file, String name) {
+        return ProcFiles.lines(file).stream()
                 .filter(line -> line.startsWith(name))
                 .map(line -> line.substring(line.indexOf(':') + 1).trim())
                 .findFirst();
     }
 
-    private static String proc(String file) throws IOException {
-        return Files.exists(Path.of(file))
-                ? Files.readAllLines(Path.of(file)).get(0).trim()
-                : "unknown";
-    }
-
     private static Optional<String> readAhead(Path data) throws IOException, InterruptedException {
         String device = outputOf("sh", "-c", "basename \"$(df --output=source '" + data + "' | tail -1)\"");
-        for (String name : List.of(device, device.replaceAll("p?\\d+$", ""))) {
-            Path file = Path.of("/sys/block", name, "queue/read_ahead_kb");
-            if (Files.exists(file)) {
-                return Optional.of(Files.readAllLines(file).get(0).trim());
-            }
-        }
-        return Optional.empty();
+        return Stream.of(device, device.replaceAll("p?\\d+$", ""))
+                .flatMap(name -> field(Path.of("/sys/block", name, "queue/read_ahead_kb"), "").stream())
+                .findFirst();
     }
 }

@@ -231,7 +231,7 @@ final class FleetRun implements AutoCloseable {
         UsageWindow window = UsageWindow.start(pids());
         steps.run("idling", options.idleSeconds, () -> sleep(options.idleSeconds));
         UsageWindow.Usage usage = window.stop();
-        line.put("seconds", usage.seconds()).put("idleCpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds());
+        line.put("seconds", usage.seconds()).put("idleCpuPercent", usage.cpuPercent());
     }
 
     private void sleep(int seconds) throws InterruptedException {

@@ -61,7 +61,7 @@ final class CommitsCommand extends ClusterBenchmark {
                 .put("seconds", time.seconds)
                 .put("commits", commits)
                 .put("commitsPerS", (double) commits / time.seconds)
-                .put("cpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds())
+                .put("cpuPercent", usage.cpuPercent())
                 .put("failed", failed.sum());
         took.putInto(line, "");
         print(line);

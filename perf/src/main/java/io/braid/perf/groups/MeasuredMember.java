@@ -1,10 +1,10 @@
 package io.braid.perf.groups;
 
+import io.braid.perf.measure.ClientMetrics;
 import io.braid.perf.measure.Driver;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -62,12 +62,7 @@ final class MeasuredMember implements ConsumerRebalanceListener {
 
     /** Returns the number of heartbeats sent, or NaN if the library has no such metric. */
     double heartbeats() {
-        return consumer.metrics().entrySet().stream()
-                .filter(metric -> metric.getKey().name().equals("heartbeat-total"))
-                .map(Map.Entry::getValue)
-                .mapToDouble(metric -> ((Number) metric.metricValue()).doubleValue())
-                .findFirst()
-                .orElse(Double.NaN);
+        return ClientMetrics.value(consumer.metrics(), "heartbeat-total");
     }
 
     /** Leaves the group and waits for the consumer to close. */

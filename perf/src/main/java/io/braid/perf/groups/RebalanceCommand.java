@@ -63,8 +63,7 @@ final class RebalanceCommand extends ClusterBenchmark {
         double before = heartbeats();
         TimeUnit.SECONDS.sleep(seconds);
         UsageWindow.Usage usage = window.stop();
-        line.put("heartbeatsPerS", (heartbeats() - before) / usage.seconds())
-                .put("idleCpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds());
+        line.put("heartbeatsPerS", (heartbeats() - before) / usage.seconds()).put("idleCpuPercent", usage.cpuPercent());
 
         startedNs = System.nanoTime();
         join(members);

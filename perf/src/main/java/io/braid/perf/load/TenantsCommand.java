@@ -49,7 +49,7 @@ public final class TenantsCommand extends InterferenceCommand {
             long written = acknowledged(other) - before;
             line.put("quota", quota)
                     .put("boundedMbPerS", written * (double) size / MB / usage.seconds())
-                    .put("cpuPercent", 100 * usage.brokerCpuSeconds() / usage.seconds());
+                    .put("cpuPercent", usage.cpuPercent());
             return beside;
         });
     }

@@ -1,12 +1,9 @@
 package io.braid.perf.measure;
 
 import io.netty.util.internal.PlatformDependent;
-import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /**
  * A snapshot of this process's memory usage.
@@ -34,14 +31,7 @@ public record ClientMemory(long heapBytes, long directBytes, long rssBytes, int 
     }
 
     private static long residentBytes() {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
-                    .findFirst()
-                    .orElse(-1);
-        } catch (IOException e) {
-            return -1;
-        }
+        return ProcFiles.counters(ProcFiles.lines(Path.of("/proc/self/status"))).getOrDefault("VmRSS", -1L);
     }
 
     private static long directNow() {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Metric;
 
 /** Adapts the kafka-clients producer. */
 final class KafkaLoadProducer implements LoadProducer {
@@ -42,13 +41,7 @@ final class KafkaLoadProducer implements LoadProducer {
     }
 
     private double metric(String name) {
-        for (Metric metric : producer.metrics().values()) {
-            if (metric.metricName().name().equals(name)
-                    && metric.metricName().group().equals("producer-metrics")) {
-                return ((Number) metric.metricValue()).doubleValue();
-            }
-        }
-        return Double.NaN;
+        return ClientMetrics.value(producer.metrics(), name);
     }
 
     @Override

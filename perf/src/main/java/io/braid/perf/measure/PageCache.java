@@ -2,7 +2,6 @@ package io.braid.perf.measure;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -13,8 +12,6 @@ public final class PageCache {
     /** The eviction script, which tolerates files that are deleted concurrently. */
     private static final String EVICT =
             "for file; do sync \"$file\" && dd if=\"$file\" iflag=nocache count=0 status=none || [ ! -e \"$file\" ] || exit; done";
-
-    private static final String READ_BYTES = "read_bytes:";
 
     private PageCache() {}
 
@@ -34,11 +31,7 @@ public final class PageCache {
     public static long missedBytes(List<Long> pids) throws IOException {
         long bytes = 0;
         for (long pid : pids) {
-            for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "io"))) {
-                bytes += line.startsWith(READ_BYTES)
-                        ? Long.parseLong(line.substring(READ_BYTES.length()).strip())
-                        : 0;
-            }
+            bytes += ProcFiles.counters(pid, "io").getOrDefault("read_bytes", 0L);
         }
         return bytes;
     }

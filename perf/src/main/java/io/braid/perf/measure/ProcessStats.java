@@ -3,12 +3,12 @@ package io.braid.perf.measure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -36,50 +36,40 @@ public final class ProcessStats {
      * (mapped shard files), and the {@code voluntarySwitches} and {@code involuntarySwitches} of the live threads.
      */
     public static Map<String, Long> process(long pid) throws IOException {
-        Path proc = Path.of("/proc", Long.toString(pid));
+        Map<String, Long> status = ProcFiles.counters(pid, "status");
+        List<String> maps = Files.readAllLines(ProcFiles.of(pid, "maps"), StandardCharsets.ISO_8859_1);
+        Map<String, Long> ofThreads = ProcFiles.counters(ProcFiles.entries(ProcFiles.of(pid, "task")).stream()
+                .flatMap(thread -> ProcFiles.lines(thread.resolve("status")).stream())
+                .toList());
         Map<String, Long> figures = new LinkedHashMap<>();
-        for (String line : Files.readAllLines(proc.resolve("status"))) {
-            if (line.startsWith("VmRSS:")) {
-                figures.put("rssBytes", number(line) * 1024);
-            } else if (line.startsWith("RssAnon:")) {
-                figures.put("rssAnonBytes", number(line) * 1024);
-            } else if (line.startsWith("Threads:")) {
-                figures.put("threads", number(line));
-            }
-        }
-        try (Stream<Path> descriptors = Files.list(proc.resolve("fd"))) {
-            figures.put("fds", descriptors.count());
-        }
-        List<String> maps = Files.readAllLines(proc.resolve("maps"), StandardCharsets.ISO_8859_1);
+        figures.put("rssBytes", status.get("VmRSS"));
+        figures.put("rssAnonBytes", status.get("RssAnon"));
+        figures.put("threads", status.get("Threads"));
+        figures.put("fds", (long) ProcFiles.entries(ProcFiles.of(pid, "fd")).size());
         figures.put("maps", (long) maps.size());
         figures.put(
                 "dataFileMaps",
                 maps.stream().filter(map -> map.contains("/shards/")).count());
-        putSwitches(proc, figures);
+        figures.put("voluntarySwitches", ofThreads.getOrDefault("voluntary_ctxt_switches", 0L));
+        figures.put("involuntarySwitches", ofThreads.getOrDefault("nonvoluntary_ctxt_switches", 0L));
+        figures.values().removeIf(Objects::isNull);
         return figures;
     }
 
     /** Returns the resident bytes excluding mapped files. Counts ZGC's heap once, although it is mapped three times. */
     public static long memoryWithoutFiles(long pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc", Long.toString(pid), "smaps_rollup")).stream()
-                .filter(line -> line.startsWith("Pss_Anon:") || line.startsWith("Pss_Shmem:"))
-                .mapToLong(line -> number(line) * 1024)
-                .sum();
+        Map<String, Long> sizes = ProcFiles.counters(pid, "smaps_rollup");
+        return sizes.getOrDefault("Pss_Anon", 0L) + sizes.getOrDefault("Pss_Shmem", 0L);
     }
 
     /** Returns the minor and major page faults of the processes since their start. */
     public static long pageFaults(List<Long> pids) throws IOException {
         long faults = 0;
         for (long pid : pids) {
-            String[] fields = fieldsAfterName(
-                    Files.readString(Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1));
-            faults += Long.parseLong(fields[7]) + Long.parseLong(fields[9]);
+            ProcFiles.Stat stat = ProcFiles.stat(pid);
+            faults += stat.minorFaults() + stat.majorFaults();
         }
         return faults;
-    }
-
-    private static String[] fieldsAfterName(String stat) {
-        return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
     }
 
     /** Returns the CPU seconds of the live JIT compiler threads of the JVMs. */
@@ -89,27 +79,13 @@ public final class ProcessStats {
 
     /** Returns the CPU seconds of the live threads whose names, which Linux cuts to 15 characters, have this suffix. */
     public static double threadCpuSeconds(List<Long> pids, String suffix) throws IOException {
-        long ticks = 0;
+        double seconds = 0;
         for (long pid : pids) {
-            try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-                ticks +=
-                        threads.mapToLong(thread -> threadTicks(thread, suffix)).sum();
+            for (ProcFiles.Stat thread : ProcFiles.stats(ProcFiles.of(pid, "task"))) {
+                seconds += thread.name().endsWith(suffix) ? thread.user() + thread.kernel() : 0;
             }
         }
-        return ticks / TICKS_PER_SECOND;
-    }
-
-    private static long threadTicks(Path thread, String suffix) {
-        try {
-            String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
-            if (!stat.contains(suffix + ")")) {
-                return 0;
-            }
-            String[] fields = fieldsAfterName(stat);
-            return Long.parseLong(fields[11]) + Long.parseLong(fields[12]); // User and system time.
-        } catch (IOException e) {
-            return 0; // The thread has exited.
-        }
+        return seconds;
     }
 
     /** Returns the sums of {@link #process} over several processes. */
@@ -119,41 +95,6 @@ public final class ProcessStats {
             process(pid).forEach((name, value) -> sum.merge(name, value, Long::sum));
         }
         return sum;
-    }
-
-    private static void putSwitches(Path proc, Map<String, Long> figures) throws IOException {
-        long voluntary = 0;
-        long involuntary = 0;
-        List<Path> threads;
-        try (Stream<Path> found = Files.list(proc.resolve("task"))) {
-            threads = found.toList();
-        }
-        for (Path thread : threads) {
-            List<String> status;
-            try {
-                status = Files.readAllLines(thread.resolve("status"));
-            } catch (NoSuchFileException e) {
-                continue; // The thread has exited.
-            } catch (IOException e) {
-                if (!Files.exists(thread)) {
-                    continue; // An exited thread can also cause "no such process".
-                }
-                throw e;
-            }
-            for (String line : status) {
-                if (line.startsWith("voluntary_ctxt_switches:")) {
-                    voluntary += number(line);
-                } else if (line.startsWith("nonvoluntary_ctxt_switches:")) {
-                    involuntary += number(line);
-                }
-            }
-        }
-        figures.put("voluntarySwitches", voluntary);
-        figures.put("involuntarySwitches", involuntary);
-    }
-
-    private static long number(String line) {
-        return Long.parseLong(line.replaceAll("\\D", ""));
     }
 
     /**
@@ -167,7 +108,7 @@ public final class ProcessStats {
             for (int field : BUSY_FIELDS) {
                 ticks += Long.parseLong(fields[field]);
             }
-            return ticks / TICKS_PER_SECOND;
+            return ticks / ProcFiles.TICKS_PER_SECOND;
         } catch (IOException e) {
             return Double.NaN;
         }
@@ -175,8 +116,6 @@ public final class ProcessStats {
 
     /** The user, nice, system, irq, softirq and steal fields in the first line of /proc/stat. */
     private static final int[] BUSY_FIELDS = {1, 2, 3, 6, 7, 8};
-
-    private static final double TICKS_PER_SECOND = 100;
 
     /**
      * Triggers a full GC in a JVM and returns its live heap in bytes.

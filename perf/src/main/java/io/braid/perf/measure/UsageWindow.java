@@ -65,6 +65,10 @@ public final class UsageWindow {
             double machineCpuSeconds,
             long clientAllocatedBytes,
             long clientGcMs) {
+        /** Returns the brokers' CPU load in percent of one core. */
+        public double cpuPercent() {
+            return 100 * brokerCpuSeconds / seconds;
+        }
         /** Returns the total of two intervals. */
         public Usage plus(Usage other) {
             return new Usage(
@@ -90,7 +94,7 @@ public final class UsageWindow {
             line.put("clientCpuMicrosPerRecord", clientCpuSeconds * MICROS / records);
             line.put("clientAllocatedBytesPerRecord", (double) clientAllocatedBytes / records);
             line.put("clientGcMs", clientGcMs);
-            line.put("cpuPercent", 100 * brokerCpuSeconds / seconds);
+            line.put("cpuPercent", cpuPercent());
             line.put("clientCpuPercent", 100 * clientCpuSeconds / seconds);
             double known = clientCpuSeconds + (Double.isNaN(brokerCpuSeconds) ? 0 : brokerCpuSeconds);
             // The machine's counter has a resolution of 10 ms and may lag slightly.

@@ -6,9 +6,9 @@ import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Measures the disk usage of a directory. Reports allocated blocks as well as file sizes, because both brokers create
@@ -32,10 +32,9 @@ public final class DiskUse {
     }
 
     private static long du(Path directory, String... more) throws IOException, InterruptedException {
-        List<String> command = Stream.of(
-                        Stream.of("du", "-s", "--block-size=1"), Stream.of(more), Stream.of(directory.toString()))
-                .flatMap(part -> part)
-                .toList();
+        List<String> command = new ArrayList<>(List.of("du", "-s", "--block-size=1"));
+        command.addAll(List.of(more));
+        command.add(directory.toString());
         Commands.Outcome outcome = Commands.run(LIMIT, command, Map.of());
         // The total follows any warnings about files that the node deleted during the scan.
         String first = outcome.output()

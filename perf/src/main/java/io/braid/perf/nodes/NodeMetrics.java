@@ -11,9 +11,13 @@ public record NodeMetrics(String text) {
     public static final long MAX_AGE_MS = 2_200;
 
     public static NodeMetrics scrape(String adminAddress) throws IOException {
+        return new NodeMetrics(get(adminAddress, "/metrics"));
+    }
+    /** Returns the body of a resource on a node's admin listener. */
+    public static String get(String adminAddress, String path) throws IOException {
         try (InputStream in =
-                URI.create("http://" + adminAddress + "/metrics").toURL().openStream()) {
-            return new NodeMetrics(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+                URI.create("http://" + adminAddress + path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
@@ -41,13 +45,16 @@ public record NodeMetrics(String text) {
         return value("braid_cluster_shards_underreplicated");
     }
 
-    /** Throws if the series is missing, because a zero would look like a good result. */
     public long value(String series) {
+        return sum(series + " ");
+    }
+    /** Sums the series that start with a prefix. Throws if there is none, because a zero would look like a good result. */
+    public long sum(String prefix) {
         return text.lines()
                 .map(line -> line.replace(",}", "}")) // The format allows a comma after the last label.
-                .filter(line -> line.startsWith(series + " "))
-                .map(line -> Math.round(Double.parseDouble(line.substring(series.length()))))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the node has no metric " + series));
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> Math.round(Double.parseDouble(line.substring(line.lastIndexOf(' ')))))
+                .reduce(Long::sum)
+                .orElseThrow(() -> new IllegalStateException("the node has no metric " + prefix));
     }
 }

@@ -1,8 +1,6 @@
 package io.braid.perf.profile;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.braid.perf.measure.ProcFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,29 +22,20 @@ record KernelCounters(Map<String, Long> counts) {
 
     /** Reads the current counter values. */
     static KernelCounters of(List<Long> pids) {
-        List<String> lines = new ArrayList<>(lines(Path.of("/proc/vmstat")));
-        pids.forEach(pid -> lines.addAll(lines(Path.of("/proc", Long.toString(pid), "io"))));
+        List<String> lines = new ArrayList<>(ProcFiles.lines(Path.of("/proc/vmstat")));
+        pids.forEach(pid -> lines.addAll(ProcFiles.lines(ProcFiles.of(pid, "io"))));
         return parse(lines);
-    }
-
-    private static List<String> lines(Path file) {
-        try {
-            return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
-        } catch (IOException e) {
-            return List.of();
-        }
     }
 
     /** Sums lines of /proc/PID/io and /proc/vmstat. */
     static KernelCounters parse(List<String> lines) {
         Map<String, Long> sums = new TreeMap<>();
-        for (String line : lines) {
-            String[] words = line.split(":? ", -1);
-            String name = words[0].startsWith(ALLOCATED) ? "pagesAllocated" : OF_A_PROCESS.get(words[0]);
+        ProcFiles.counters(lines).forEach((counter, value) -> {
+            String name = counter.startsWith(ALLOCATED) ? "pagesAllocated" : OF_A_PROCESS.get(counter);
             if (name != null) {
-                sums.merge(name, Long.parseLong(words[1]), Long::sum);
+                sums.merge(name, value, Long::sum);
             }
-        }
+        });
         return new KernelCounters(sums);
     }
 

@@ -1,6 +1,5 @@
 package io.braid.perf.profile;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -114,10 +113,5 @@ final class Profile {
     /** Returns the mean CPU load in percent of all processors, or NaN without samples. */
     double cpuPercent() {
         return cpuCount == 0 ? Double.NaN : 100 * cpuSum / cpuCount;
-    }
-
-    @Override
-    public String toString() {
-        return String.format(Locale.ROOT, "%d samples, %.1f %% CPU", samples, cpuPercent());
     }
 }

@@ -3,6 +3,7 @@ package io.braid.perf.profile;
 import io.braid.perf.measure.Jcmd;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -108,23 +109,10 @@ final class Recording {
         }
         String name = type.getName();
         int dimensions = name.lastIndexOf('[') + 1;
-        if (dimensions == 0) {
-            return name;
+        if (name.endsWith(";")) {
+            return name.substring(dimensions + 1, name.length() - 1) + "[]".repeat(dimensions);
         }
-        String element = name.substring(dimensions);
-        String plain =
-                switch (element.charAt(0)) {
-                    case 'B' -> "byte";
-                    case 'C' -> "char";
-                    case 'D' -> "double";
-                    case 'F' -> "float";
-                    case 'I' -> "int";
-                    case 'J' -> "long";
-                    case 'S' -> "short";
-                    case 'Z' -> "boolean";
-                    default -> element.substring(1, element.length() - 1);
-                };
-        return plain + "[]".repeat(dimensions);
+        return dimensions == 0 ? name : ClassDesc.ofDescriptor(name).displayName();
     }
 
     private static Stack stack(RecordedEvent event) {

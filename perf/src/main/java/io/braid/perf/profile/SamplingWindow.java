@@ -1,10 +1,8 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.ProcFiles;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +10,7 @@ import java.util.Map;
 
 /** An interval during which processes are sampled. Owned by one thread; blocks. */
 final class SamplingWindow {
-    private static final String KERNEL_THREADS = "2";
+    private static final long KERNEL_THREADS = 2;
 
     private final List<Long> pids;
     private final StackSampler sampler;
@@ -60,20 +58,9 @@ final class SamplingWindow {
 
     /** Returns the CPU time of kernel threads, which perform background write-back. */
     private static double kernelThreadSeconds() throws IOException {
-        double sum = 0;
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(Path.of("/proc"), "[0-9]*")) {
-            for (Path process : processes) {
-                try {
-                    String stat = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
-                    if (ThreadTimes.parent(stat).equals(KERNEL_THREADS)) {
-                        ThreadTimes.Times times = ThreadTimes.times(stat);
-                        sum += times.user() + times.kernel();
-                    }
-                } catch (IOException e) {
-                    // The process has exited.
-                }
-            }
-        }
-        return sum;
+        return ProcFiles.stats(Path.of("/proc")).stream()
+                .filter(process -> process.parent() == KERNEL_THREADS)
+                .mapToDouble(process -> process.user() + process.kernel())
+                .sum();
     }
 }

@@ -1,10 +1,7 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.ProcFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -16,12 +13,6 @@ import java.util.Map;
  * @param minorFaults the page faults that required no disk read
  */
 record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
-    private static final double TICKS_PER_SECOND = 100;
-    // Field indexes in /proc/PID/stat, counted from the state field that follows the name.
-    private static final int PARENT = 1;
-    private static final int MINOR_FAULTS = 7;
-    private static final int USER = 11;
-    private static final int KERNEL = 12;
 
     ThreadTimes {
         threads = Map.copyOf(threads);
@@ -48,41 +39,14 @@ record ThreadTimes(Map<Long, Times> threads, Times process, long minorFaults) {
 
     /** Reads the CPU time used since the process started. */
     static ThreadTimes of(long pid) throws IOException {
-        Path process = Path.of("/proc", Long.toString(pid));
         Map<Long, Times> threads = new HashMap<>();
-        try (DirectoryStream<Path> tasks = Files.newDirectoryStream(process.resolve("task"))) {
-            for (Path task : tasks) {
-                try {
-                    threads.put(Long.parseLong(task.getFileName().toString()), times(stat(task)));
-                } catch (IOException e) {
-                    // The thread has exited.
-                }
-            }
-        }
-        String all = stat(process);
-        return new ThreadTimes(threads, times(all), Long.parseLong(fields(all)[MINOR_FAULTS]));
+        ProcFiles.stats(ProcFiles.of(pid, "task")).forEach(thread -> threads.put(thread.id(), times(thread)));
+        ProcFiles.Stat all = ProcFiles.stat(pid);
+        return new ThreadTimes(threads, times(all), all.minorFaults());
     }
 
-    private static String stat(Path directory) throws IOException {
-        return Files.readString(directory.resolve("stat"), StandardCharsets.ISO_8859_1);
-    }
-
-    /** Parses a line of /proc/PID/stat. The name may contain spaces and parentheses. */
-    static Times times(String stat) {
-        String[] fields = fields(stat);
-        return new Times(
-                stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')),
-                Long.parseLong(fields[USER]) / TICKS_PER_SECOND,
-                Long.parseLong(fields[KERNEL]) / TICKS_PER_SECOND);
-    }
-
-    /** Returns the parent process id from a line of /proc/PID/stat. */
-    static String parent(String stat) {
-        return fields(stat)[PARENT];
-    }
-
-    private static String[] fields(String stat) {
-        return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    static Times times(ProcFiles.Stat stat) {
+        return new Times(stat.name(), stat.user(), stat.kernel());
     }
 
     /** Returns the increase since an earlier reading. */

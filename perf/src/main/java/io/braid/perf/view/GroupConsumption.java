@@ -2,6 +2,7 @@ package io.braid.perf.view;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientMemory;
+import io.braid.perf.measure.ClientMetrics;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
@@ -82,19 +83,10 @@ final class GroupConsumption {
             while (!driver.stopping()) {
                 take(consumer.poll(Duration.ofMillis(100)));
             }
-            double count = metric(consumer, "fetch-total");
+            double count = ClientMetrics.value(consumer.metrics(), "fetch-total");
             fetches.add(count);
-            fetchMs.add(count == 0 ? 0 : count * metric(consumer, "fetch-latency-avg"));
+            fetchMs.add(count == 0 ? 0 : count * ClientMetrics.value(consumer.metrics(), "fetch-latency-avg"));
         }
-    }
-
-    private static double metric(KafkaConsumer<?, ?> consumer, String name) {
-        return consumer.metrics().entrySet().stream()
-                .filter(metric -> metric.getKey().name().equals(name)
-                        && metric.getKey().group().equals("consumer-fetch-manager-metrics"))
-                .mapToDouble(metric -> ((Number) metric.getValue().metricValue()).doubleValue())
-                .findFirst()
-                .orElse(0);
     }
 
     private void take(ConsumerRecords<byte[], byte[]> polled) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import io.braid.perf.measure.ProcFiles;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.profile.ThreadTimes.Times;
@@ -68,8 +69,8 @@ class CpuBreakdownTest {
     void procStatNameMayContainSpacesAndParentheses() {
         String stat = "42 (a) b (c) S 2 1 1 0 -1 64 77 0 0 0 250 125 0 0 20 0 1 0 9 0 0";
 
-        assertThat(ThreadTimes.times(stat)).isEqualTo(new Times("a) b (c", 2.5, 1.25));
-        assertThat(ThreadTimes.parent(stat)).isEqualTo("2");
+        assertThat(ThreadTimes.times(ProcFiles.Stat.parse(stat))).isEqualTo(new Times("a) b (c", 2.5, 1.25));
+        assertThat(ProcFiles.Stat.parse(stat).parent()).isEqualTo(2);
     }
 
     @Test
