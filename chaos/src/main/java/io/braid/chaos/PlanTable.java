@@ -2,9 +2,8 @@ package io.braid.chaos;
 
 import io.braid.chaos.check.Anomaly;
 import io.braid.chaos.plan.Plan;
-import java.util.ArrayList;
+import io.braid.perf.measure.Table;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,26 +40,18 @@ final class PlanTable {
 
     @Override
     public String toString() {
-        List<String> lines = new ArrayList<>();
-        lines.add("| plan | longest pause, Braid | Apache Kafka | recovery time, Braid | Apache Kafka | anomalies |");
-        lines.add("|---|---|---|---|---|---|");
+        Table table = new Table(
+                "plan", "longest pause, Braid", "Apache Kafka", "recovery time, Braid", "Apache Kafka", "anomalies");
         runs.forEach((plan, each) -> {
             Run braid = each.get("braid");
             Run kafka = each.get("kafka");
-            lines.add("| " + plan.text() + " | "
-                    + String.join(
-                            " | ",
-                            pause(braid),
-                            pause(kafka),
-                            recoveryTime(braid),
-                            recoveryTime(kafka),
-                            each.values().stream()
-                                    .filter(run -> !run.anomalies().isEmpty())
-                                    .map(PlanTable::describeAnomalies)
-                                    .collect(Collectors.joining("; ")))
-                    + " |");
+            String anomalies = each.values().stream()
+                    .filter(run -> !run.anomalies().isEmpty())
+                    .map(PlanTable::describeAnomalies)
+                    .collect(Collectors.joining("; "));
+            table.row(plan.text(), pause(braid), pause(kafka), recoveryTime(braid), recoveryTime(kafka), anomalies);
         });
-        return String.join("\n", lines);
+        return table.markdown();
     }
 
     private static String pause(Run run) {

@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 /** Starts three nodes and writes a steady load while a scenario observes them. Owned by one thread. */
 abstract class BalanceScenario extends Benchmark {
     static final int NODES = 3;
+
     /** The number of writes per second to each hot partition, and to the other partitions together. */
     static final int WRITES_PER_SECOND = 2;
 

@@ -12,8 +12,10 @@ record BenchmarkSize(Map<String, String> variables) {
     static final BenchmarkSize FULL = column(1);
 
     static final BenchmarkSize QUICK = column(2);
+
     /** The regression check, which takes about ten minutes. */
     static final BenchmarkSize REGRESSION = column(3);
+
     /** A smoke test whose results are meaningless. */
     static final BenchmarkSize TINY = column(4);
 
@@ -38,10 +40,12 @@ record BenchmarkSize(Map<String, String> variables) {
         changed.put("afterKill", Integer.toString(Math.max(MIN_SECONDS_AFTER_KILL, seconds)));
         return new BenchmarkSize(changed);
     }
+
     /** Replaces each expression in braces, such as {@code gb*seconds/2}, with its value. */
     String expand(String template) {
         return EXPRESSION.matcher(template).replaceAll(found -> evaluate(found.group(1)));
     }
+
     /** Like {@link #expand}, with thousands separators. */
     String expandTitle(String template) {
         return EXPRESSION

@@ -22,6 +22,7 @@ final class ResultFile {
 
     private final Path file;
     private final Set<String> done = new HashSet<>();
+
     /** The line that describes the first run, or empty. */
     private Map<String, Object> machine = Map.of();
 

@@ -17,10 +17,12 @@ record Session(
     boolean tls() {
         return flags.contains("tls");
     }
+
     /** Returns whether the nodes start once for all rounds, and idle while another broker is measured. */
     boolean keepNodes() {
         return flags.contains("keep-nodes");
     }
+
     /** Returns a new, mutable configuration for a broker's nodes. */
     Map<String, String> settings(String broker) {
         Map<String, String> all = new TreeMap<>(broker.equals(Workload.KAFKA) ? Workloads.KAFKA_SETTINGS : Map.of());

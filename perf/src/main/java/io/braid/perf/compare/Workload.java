@@ -14,8 +14,10 @@ import java.util.List;
 record Workload(String name, String title, List<String> brokers, List<String> arguments) {
     static final String BRAID = "braid";
     static final String KAFKA = "kafka";
+
     /** The minimal server of {@code replay --limit}. */
     static final String LIMIT = "limit";
+
     /** An earlier build of Braid. */
     static final String RELEASE = "release";
 

@@ -57,6 +57,7 @@ final class Workloads {
     Workloads(BenchmarkSize size) {
         this.size = size;
     }
+
     /** Returns the sessions that compare Braid with Apache Kafka, in execution order. */
     List<Session> sessions() {
         return sections.keySet().stream()
@@ -64,6 +65,7 @@ final class Workloads {
                 .map(this::session)
                 .toList();
     }
+
     /** Returns the session that compares Braid with its last release. */
     Session regression() {
         return session(REGRESSION);

@@ -80,6 +80,7 @@ final class FleetReader {
         Chunk chunk = new Chunk(partitions[0], new long[partitions.length]);
         router.exchange(Api.FETCH, partitions, chunk::request, chunk::onResponse);
     }
+
     /** Returns the number of correct records so far. */
     long counted() {
         return counted;

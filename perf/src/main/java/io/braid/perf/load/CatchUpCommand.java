@@ -58,6 +58,7 @@ public final class CatchUpCommand extends InterferenceCommand {
         PageCache.evict(data);
         compare(line, old, reader -> read(reader, line));
     }
+
     /** Reads the topics on request, and responds with {@link #GOOD} or the verification error. */
     @Override
     void runInBackground() throws Exception {

@@ -29,6 +29,7 @@ abstract class InterferenceCommand extends LoadCommand {
 
     @Option(names = "--background-partitions", hidden = true)
     private int backgroundPartitions;
+
     /** Runs in the other process, on existing {@link #topics}, and calls {@link ClientProcess#serve}. */
     abstract void runInBackground() throws Exception;
 

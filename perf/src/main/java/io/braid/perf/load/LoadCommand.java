@@ -34,7 +34,6 @@ import picocli.CommandLine.ParameterException;
  * measures and prints a result line. Exits with 1 if a measurement fails.
  */
 abstract class LoadCommand extends ClusterBenchmark {
-
     /** The records per second of the workloads that cannot run at full speed. */
     static final int DEFAULT_RATE = 1_000;
 
@@ -64,8 +63,8 @@ abstract class LoadCommand extends ClusterBenchmark {
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description =
-                    "Replication factor; min.insync.replicas is one less, but at least 1. With replication, brokers need a warm-up of 45 to 60 s.")
+            description = "Replication factor; min.insync.replicas is one less, but at least 1. With replication,"
+                    + " brokers need a warm-up of 45 to 60 s.")
     private int replicas = 1;
 
     @Mixin
@@ -118,6 +117,7 @@ abstract class LoadCommand extends ClusterBenchmark {
 
     /** Runs one measurement, and completes and prints the line. */
     abstract void measure(ResultLine line) throws Exception;
+
     /** Converts the value of {@code --gb} to a number of records. */
     final long records(double gb) {
         require(gb * GB >= size, "--gb must be at least one record");
@@ -142,6 +142,7 @@ abstract class LoadCommand extends ClusterBenchmark {
     final ProducerSettings settings() {
         return options.settings(cluster.brokers(), rate);
     }
+
     /** Creates a producer of the selected library. */
     final LoadProducer producer(ProducerSettings settings) {
         require(

@@ -17,6 +17,7 @@ public final class Acknowledgments {
     private final BitSet acknowledged = new BitSet();
     private long[] timesNs = new long[1 << 16];
     private int failed;
+
     /** @param startMs the wall-clock time at which the schedule starts */
     public Acknowledgments(FixedSchedule schedule, long startMs, int partitions) {
         this.schedule = schedule;
@@ -40,6 +41,7 @@ public final class Acknowledgments {
     public synchronized int failed() {
         return failed;
     }
+
     /** Returns the latencies of all acknowledged records, from their scheduled times. */
     public synchronized double[] ascendingMs() {
         return acknowledged.stream()
@@ -47,12 +49,14 @@ public final class Acknowledgments {
                 .sorted()
                 .toArray();
     }
+
     /** Returns the latencies of the records with numbers from {@code from} to {@code to}, exclusive. */
     public synchronized LatencyRecorder latencies(int from, int to) {
         LatencyRecorder latencies = new LatencyRecorder();
         IntStream.range(from, to).filter(acknowledged::get).forEach(number -> latencies.record(latencyNs(number)));
         return latencies;
     }
+
     /** Returns the maximum latency of a partition's records that were due in a wall-clock interval, or 0. */
     public synchronized double longestMs(int partition, long fromMs, long toMs) {
         return records(partition)
@@ -61,6 +65,7 @@ public final class Acknowledgments {
                 .max()
                 .orElse(0);
     }
+
     /** Returns a partition's longest gap between acknowledgments that ends in the interval. An open gap ends with it. */
     public synchronized double longestGapMs(int partition, long fromNs, long toNs) {
         long[] times = LongStream.concat(times(partition).filter(ns -> ns - toNs <= 0), LongStream.of(toNs))
@@ -71,6 +76,7 @@ public final class Acknowledgments {
                 .max()
                 .orElse(0);
     }
+
     /** Returns the time from {@code fromNs} until every partition had another acknowledgment, or NaN if one had none. */
     public synchronized double allWrittenMs(long fromNs) {
         double latest = 0;

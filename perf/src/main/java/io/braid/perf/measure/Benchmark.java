@@ -20,6 +20,7 @@ public abstract class Benchmark extends PerfCommand {
     private final Deque<Closeable> deferred = new ArrayDeque<>();
     private Path directory;
     private boolean passed = true;
+
     /** Checks the rules that involve several options, and measures. */
     protected abstract void run() throws Exception;
 
@@ -33,25 +34,26 @@ public abstract class Benchmark extends PerfCommand {
             scoped(this::run);
             completed = true;
         } catch (IOException e) {
-            log(
-                    e.getClass() == IOException.class
-                            ? e.getMessage()
-                            : e.toString()); // The message of a subclass can be a bare path.
+            // The message of a subclass can be a bare path.
+            log(e.getClass() == IOException.class ? e.getMessage() : e.toString());
         } finally {
             check(completed);
             removeDirectory();
         }
         return passed ? 0 : 1;
     }
+
     /** Fails the benchmark unless the condition holds, without ending it. Returns the condition. */
     protected final boolean check(boolean good) {
         passed &= good;
         return good;
     }
+
     /** Schedules a cleanup for the end of the innermost {@link #scoped} task, or else of the benchmark. */
     protected final void defer(Closeable cleanup) {
         deferred.push(cleanup);
     }
+
     /** Runs a task, and then its deferred cleanups in reverse order. */
     protected final void scoped(Driver.Task task) throws Exception {
         int depth = deferred.size();
@@ -70,6 +72,7 @@ public abstract class Benchmark extends PerfCommand {
             }
         }
     }
+
     /** Creates a directory that is deleted at the end, unless the benchmark fails. */
     protected final Path newDirectory() throws IOException {
         if (directory == null) {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
  * @param threads the number of live threads
  */
 public record ClientMemory(long heapBytes, long directBytes, long rssBytes, int threads) {
-
     /** Returns the current usage. */
     public static ClientMemory now() {
         return new ClientMemory(

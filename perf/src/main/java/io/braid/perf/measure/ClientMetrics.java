@@ -7,6 +7,7 @@ import org.apache.kafka.common.MetricName;
 /** Reads the metrics of kafka-clients. Pure. */
 public final class ClientMetrics {
     private ClientMetrics() {}
+
     /** Returns the value of a metric, or NaN if the library has no such metric. */
     public static double value(Map<MetricName, ? extends Metric> metrics, String name) {
         return metrics.values().stream()

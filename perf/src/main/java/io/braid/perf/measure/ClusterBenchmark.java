@@ -29,14 +29,17 @@ public abstract class ClusterBenchmark extends Benchmark {
         }
         return admin;
     }
+
     /** Returns a result line that names the broker. */
     protected final ResultLine line(String workload) {
         return new ResultLine(workload).put("broker", cluster.name(admin())).put("client", "kafka");
     }
+
     /** Returns an unused name for topics, groups or transactional ids. */
     protected final String newName() {
         return "perf-" + spec.name() + "-" + Long.toString(System.nanoTime(), 36);
     }
+
     /** Creates an empty topic with the default replication factor, defers its deletion, and returns its name. */
     protected final String createTopic(int partitions) {
         String name = newName();
@@ -44,6 +47,7 @@ public abstract class ClusterBenchmark extends Benchmark {
         defer(() -> AdminCalls.get(admin().deleteTopics(List.of(name)).all()));
         return name;
     }
+
     /** Creates topics, defers their deletion, and waits until they accept writes. */
     protected final LoadTopics createTopics(LoadTopics topics) {
         topics.create(admin());
@@ -51,11 +55,13 @@ public abstract class ClusterBenchmark extends Benchmark {
         PartitionReadiness.await(cluster.brokers(), topics);
         return topics;
     }
+
     /** Like {@link #createTopics}, for one topic, whose name it returns. */
     protected final String createReadyTopic(int partitions, int replicas) {
         return createTopics(new LoadTopics(newName(), partitions, partitions, replicas))
                 .topic(0);
     }
+
     /** Runs a task and returns its duration in seconds. With one pid, also adds the heap that it retains per item. */
     protected final double timeWithHeap(ResultLine line, String field, int items, Driver.Task task) throws Exception {
         Optional<Long> before = cluster.heapAfterGc();

@@ -12,6 +12,7 @@ import java.util.Map;
 /** Reads the tables in this module's resources: {@code [section]} lines, rows of cells between bars, and # comments. */
 public final class DataFile {
     private DataFile() {}
+
     /** Returns the rows of each section in file order. A row continues on any following line that starts with a bar. */
     public static Map<String, List<List<String>>> read(Class<?> neighbor, String name) {
         try (InputStream in = neighbor.getResourceAsStream(name)) {

@@ -24,6 +24,7 @@ public final class GroupMember implements AutoCloseable {
             ClientKind client, Brokers brokers, String group, List<String> topics, LoadConsumer.RecordVisitor visitor) {
         this(group, () -> subscribe(client, brokers, group, topics), visitor);
     }
+
     /** Starts a member with other settings. Its thread calls the supplier. */
     public GroupMember(String group, Supplier<LoadConsumer> subscribed, LoadConsumer.RecordVisitor visitor) {
         driver.start(group + "-member", () -> poll(subscribed.get(), visitor));

@@ -82,10 +82,12 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
     public List<TopicPartition> all() {
         return at(range(0, partitions));
     }
+
     /** Returns up to {@code count} consecutive global indexes. */
     public int[] range(int from, int count) {
         return IntStream.range(from, from + Math.min(partitions - from, count)).toArray();
     }
+
     /** Returns about {@code count} evenly spaced global indexes. The seed selects the first. */
     public int[] sample(int count, int seed) {
         int step = Math.max(1, partitions / count);

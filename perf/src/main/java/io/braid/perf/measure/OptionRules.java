@@ -10,6 +10,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Checks an option against its {@link Range} or {@link OneOf}. Pure. */
 final class OptionRules {
     private OptionRules() {}
+
     /** Describes the first invalid value of a parsed option. */
     static Optional<String> problem(OptionSpec option) {
         for (Object value : values(option.getValue())) {

@@ -16,6 +16,7 @@ public final class ProcFiles {
     static final double TICKS_PER_SECOND = 100;
 
     private static final Pattern COUNTER = Pattern.compile("(\\w+):?\\s+(\\d{1,18})( kB)?");
+
     /**
      * The contents of the stat file of a process or thread. CPU times are in seconds, with a resolution of 10 ms.
      *
@@ -44,6 +45,7 @@ public final class ProcFiles {
     public static Path of(long pid, String file) {
         return Path.of("/proc", Long.toString(pid), file);
     }
+
     /** Returns no lines for an unreadable file, such as that of an exited thread. */
     public static List<String> lines(Path file) {
         try {
@@ -52,6 +54,7 @@ public final class ProcFiles {
             return List.of();
         }
     }
+
     /** Sums the lines of the form {@code name: number} by name, and converts kB to bytes. */
     public static Map<String, Long> counters(List<String> lines) {
         Map<String, Long> sums = new HashMap<>();
@@ -61,7 +64,8 @@ public final class ProcFiles {
         });
         return sums;
     }
-    /** Returns the counters in a file of a process. Throws if it is unreadable, because zeros would look like a good result. */
+
+    /** Throws if the file of the process is unreadable, because zeros would look like a good result. */
     static Map<String, Long> counters(long pid, String file) throws IOException {
         return counters(Files.readAllLines(of(pid, file), StandardCharsets.ISO_8859_1));
     }
@@ -69,6 +73,7 @@ public final class ProcFiles {
     public static Stat stat(long pid) throws IOException {
         return Stat.parse(Files.readString(of(pid, "stat"), StandardCharsets.ISO_8859_1));
     }
+
     /** Returns the stat of each thread in a task directory, or of each process in /proc. */
     public static List<Stat> stats(Path directory) throws IOException {
         return entries(directory).stream()
@@ -77,6 +82,7 @@ public final class ProcFiles {
                 .map(Stat::parse)
                 .toList();
     }
+
     /** Lists the numbered entries of a directory. */
     public static List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {

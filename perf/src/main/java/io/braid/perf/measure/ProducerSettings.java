@@ -28,6 +28,7 @@ public record ProducerSettings(Brokers brokers, Map<String, String> values) {
         all.putAll(overrides);
         return new ProducerSettings(brokers, Map.copyOf(all));
     }
+
     /** Limits both the delivery of a record and the wait for memory or metadata. */
     public ProducerSettings withTimeouts(Duration timeout) {
         return with("delivery.timeout.ms", timeout.toMillis()).with("max.block.ms", timeout.toMillis());

@@ -12,6 +12,7 @@ import java.util.Optional;
  */
 public record ReportedMetric(String field, boolean higherIsBetter, double scale, String title) {
     private static final Map<String, List<List<String>>> TABLES = DataFile.read(ReportedMetric.class, "metrics.txt");
+
     /** Returns the metrics of a workload, the most important first, or an empty list if it is unknown. */
     public static List<ReportedMetric> of(String workload) {
         return TABLES.getOrDefault(workload, List.of()).stream()
@@ -19,6 +20,7 @@ public record ReportedMetric(String field, boolean higherIsBetter, double scale,
                         row.get(0), row.get(1).equals("higher"), Double.parseDouble(row.get(2)), row.get(3)))
                 .toList();
     }
+
     /** Returns the value in the metric's unit, or NaN. */
     public double valueIn(ResultLine line) {
         return line.number(field) * scale;

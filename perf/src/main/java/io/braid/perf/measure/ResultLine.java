@@ -51,10 +51,12 @@ public class ResultLine {
     public boolean has(String name) {
         return members.get(name) != null;
     }
+
     /** Returns a field as a string, or an empty string if it is missing. */
     public String string(String name) {
         return Objects.toString(members.get(name), "");
     }
+
     /** Returns a field, or NaN if it is missing or not a number. */
     public double number(String name) {
         return members.get(name) instanceof Number number ? number.doubleValue() : Double.NaN;

@@ -20,9 +20,10 @@ public final class Results {
     }
 
     private Results() {}
+
     /**
-     * Measures each case in a warm-up and in each round, and returns the lines of the rounds. The cases alternate, because
-     * JIT compilation continues for minutes and would favor the case that is measured last.
+     * Measures each case in a warm-up and in each round, and returns the lines of the rounds. The cases alternate,
+     * because JIT compilation continues for minutes and would favor the case that is measured last.
      */
     public static <C> List<ResultLine> alternate(List<C> cases, int rounds, Round<C> measurement) throws Exception {
         List<ResultLine> lines = new ArrayList<>();
@@ -33,6 +34,7 @@ public final class Results {
         }
         return lines.subList(cases.size(), lines.size());
     }
+
     /** Reads a file of JSON lines, and names an invalid line in an IOException. */
     public static List<ResultLine> read(Path file) throws IOException {
         List<ResultLine> results = new ArrayList<>();
@@ -49,6 +51,7 @@ public final class Results {
         }
         return results;
     }
+
     /** Appends lines to a file in one write. */
     public static void append(Path file, List<ResultLine> lines) throws IOException {
         String text = lines.stream().map(line -> line.text() + "\n").collect(Collectors.joining());
@@ -62,10 +65,12 @@ public final class Results {
     public static <T> List<T> where(List<T> lines, Predicate<? super T> condition) {
         return lines.stream().filter(condition).toList();
     }
+
     /** Groups lines in the order in which their keys first appear. */
     public static <T, K> Map<K, List<T>> group(List<T> lines, Function<T, K> key) {
         return lines.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }
+
     /** Returns the numbers in a field, and skips the lines without one. */
     public static List<Double> values(List<? extends ResultLine> lines, String field) {
         return lines.stream()
@@ -73,6 +78,7 @@ public final class Results {
                 .filter(Double::isFinite)
                 .toList();
     }
+
     /** Returns the median of a field, or NaN if it has no values. */
     public static double median(List<? extends ResultLine> lines, String field) {
         return Sample.of(values(lines, field)).map(Sample::median).orElse(Double.NaN);

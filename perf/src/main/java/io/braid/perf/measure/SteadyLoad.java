@@ -9,6 +9,7 @@ public final class SteadyLoad {
     private final byte[] value;
     private final Acknowledgments ledger;
     private int sent;
+
     /** Starts the schedule. */
     public SteadyLoad(LoadProducer producer, String topic, int partitions, int rate, int size) {
         this.producer = producer;
@@ -22,6 +23,7 @@ public final class SteadyLoad {
     public Acknowledgments ledger() {
         return ledger;
     }
+
     /** Sends the records of the next seconds on the calling thread, and returns the total number sent. */
     public int sendFor(int seconds) {
         for (long left = seconds * schedule.recordsPerSecond(); left > 0; left--) {
@@ -29,6 +31,7 @@ public final class SteadyLoad {
         }
         return sent;
     }
+
     /** Sends on another thread while the task runs, and then waits for the acknowledgments. */
     public Acknowledgments during(Driver.Task task) throws Exception {
         try (Driver sender = new Driver()) {

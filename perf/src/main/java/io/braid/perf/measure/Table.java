@@ -9,10 +9,12 @@ import java.util.stream.Stream;
 /** A table for a terminal or a Markdown page. Owned by one thread. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
+
     /** Starts with the head, which is given like a {@link #row}. */
     public Table(Object... head) {
         row(head);
     }
+
     /** Adds a row. A stream fills several cells, and a Double has three significant digits. */
     public Table row(Object... cells) {
         rows.add(Stream.of(cells)
@@ -32,6 +34,7 @@ public final class Table {
     public boolean isEmpty() {
         return rows.size() == 1;
     }
+
     /** Returns the Markdown lines, without a final line break. */
     public String markdown() {
         List<String> lines = new ArrayList<>();
@@ -42,6 +45,7 @@ public final class Table {
         lines.add(1, "|" + "---|".repeat(rows.get(0).size()));
         return String.join("\n", lines);
     }
+
     /** Returns lines with aligned columns, without a final line break. */
     public String aligned() {
         return rows.stream().map(this::align).collect(Collectors.joining("\n"));

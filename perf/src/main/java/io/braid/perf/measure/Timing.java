@@ -10,6 +10,7 @@ public final class Timing {
     @Range(min = 0)
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time before each measurement.")
     public int warmUpSeconds;
+
     /** Sets the defaults. */
     public Timing(int warmUpSeconds, int seconds) {
         this.warmUpSeconds = warmUpSeconds;

@@ -69,6 +69,7 @@ public final class UsageWindow {
         public double cpuPercent() {
             return 100 * brokerCpuSeconds / seconds;
         }
+
         /** Returns the total of two intervals. */
         public Usage plus(Usage other) {
             return new Usage(

@@ -13,6 +13,7 @@ public record NodeMetrics(String text) {
     public static NodeMetrics scrape(String adminAddress) throws IOException {
         return new NodeMetrics(get(adminAddress, "/metrics"));
     }
+
     /** Returns the body of a resource on a node's admin listener. */
     public static String get(String adminAddress, String path) throws IOException {
         try (InputStream in =
@@ -48,7 +49,8 @@ public record NodeMetrics(String text) {
     public long value(String series) {
         return sum(series + " ");
     }
-    /** Sums the series that start with a prefix. Throws if there is none, because a zero would look like a good result. */
+
+    /** Sums the series with a prefix. Throws if there is none, because a zero would look like a good result. */
     public long sum(String prefix) {
         return text.lines()
                 .map(line -> line.replace(",}", "}")) // The format allows a comma after the last label.

@@ -21,6 +21,7 @@ public final class NodeOptions {
     public NodeOptions(String defaultHeap) {
         heap = defaultHeap;
     }
+
     /** Creates Braid nodes. The user's settings override the benchmark's. */
     public Testbed braid(Path directory, int nodes, Map<String, String> defaults) throws IOException {
         Map<String, String> all = new HashMap<>(defaults);

@@ -21,16 +21,19 @@ public final class Steps {
     private final Consumer<String> log;
     private final Duration limit;
     private final BooleanSupplier nodesDied;
+
     /** @param nodesDied whether a node exited unexpectedly, which aborts the step; polled twice per second */
     public Steps(Consumer<String> log, Duration limit, BooleanSupplier nodesDied) {
         this.log = log;
         this.limit = limit;
         this.nodesDied = nodesDied;
     }
+
     /** Returns the counter of the running step. Each change restarts the timeout. */
     public AtomicLong progress() {
         return progress;
     }
+
     /** Prints a message. Any thread may call this. */
     public void log(String message) {
         log.accept(message);

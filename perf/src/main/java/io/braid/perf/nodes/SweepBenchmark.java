@@ -37,6 +37,7 @@ public abstract class SweepBenchmark extends Benchmark {
 
     @Option(names = "--only-kafka", description = "With --beside-kafka, skip Braid.")
     private boolean onlyKafka;
+
     /** Checks the options, and returns the systems to run. */
     protected final List<ClientKind> systems() {
         requireHeapSize("--heap", nodeOptions.heap);
@@ -62,6 +63,7 @@ public abstract class SweepBenchmark extends Benchmark {
         all.put("log.index.size.max.bytes", "65536"); // Otherwise each partition has two index files of 10 MB.
         return Testbed.kafka(kafkaHome.orElseThrow(), directory, count, nodeOptions.heap, all);
     }
+
     /** Adds {@code heap} and {@code settings}. */
     protected final ResultLine putNodes(ResultLine line, ClientKind system) {
         return line.put("heap", nodeOptions.heap)

@@ -42,6 +42,7 @@ public final class Testbed extends LocalCluster {
         }
         return this;
     }
+
     /** Returns a client that stays open until the testbed closes. */
     public synchronized Admin adminClient() {
         if (admin == null) {
@@ -49,10 +50,12 @@ public final class Testbed extends LocalCluster {
         }
         return admin;
     }
+
     /** Returns a runner whose steps fail as soon as a node exits. */
     public Steps steps(Consumer<String> log, Duration limit) {
         return new Steps(log, limit, () -> !unexpectedExits().isEmpty());
     }
+
     /** Deletes another directory together with the nodes' data, and returns it. */
     public Path own(Path directory) {
         owned.add(directory);

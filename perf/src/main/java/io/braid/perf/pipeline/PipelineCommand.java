@@ -73,6 +73,7 @@ public final class PipelineCommand extends SweepBenchmark {
             }
         }
     }
+
     /** Returns whether every run passed. Each system runs with its own client library. */
     private boolean runSizes(ClientKind system, Scenario scenario) throws Exception {
         List<ResultLine> passed = new ArrayList<>();

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 /** Summarizes the rounds of one scenario on one broker. Pure. */
 final class Summary {
     private Summary() {}
+
     /** Returns a line per size, with the median of each metric and its ratio to the median at the smallest size. */
     static List<ResultLine> of(String broker, Scenario scenario, List<ResultLine> rounds) {
         Map<String, Double> baselines = new HashMap<>();

@@ -18,6 +18,7 @@ import jdk.jfr.consumer.RecordingFile;
 final class Recording {
     private static final String NAME = "braid-perf-profile";
     private static final String SETTINGS = "profile.jfc";
+
     /** The class name prefix of locks. A thread that is parked on any other class counts as idle. */
     private static final String LOCK_CLASS = "java.util.concurrent.locks.Reentrant";
 

@@ -21,6 +21,7 @@ final class EncodedProduce {
     private static final int SEQUENCE_OFFSET = DefaultRecordBatch.RECORDS_COUNT_OFFSET - Integer.BYTES;
 
     private final ByteBuffer frame;
+
     /** Slices of the frame. */
     private final ByteBuffer[] batches;
 

@@ -16,12 +16,14 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 final class ReplayProducer implements Closeable {
     /** The limit of an idempotent Kafka producer. */
     private static final int MAX_IN_FLIGHT = 5;
+
     /** The minimum size of the distinct values, so that the broker's branch predictor cannot learn them. */
     private static final int CYCLE_BYTES = 256 << 10;
 
     private final Assignment assignment;
     private final int recordsPerBatch;
     private final List<EncodedProduce> cycle = new ArrayList<>();
+
     /** The number of requests that write one batch to every partition. */
     private final int requestsPerPass;
 

@@ -54,6 +54,7 @@ final class Charts {
         return Results.where(
                 List.of(cpu(), latency(), failover()), plot -> !plot.series().isEmpty());
     }
+
     /** A field to plot for one client library, and the text after the broker name in the legend. */
     private record Shown(String field, String client, String suffix) {}
 
@@ -110,6 +111,7 @@ final class Charts {
         String title = "Longest write pause on a killed broker's partitions (kill -9, three brokers)";
         return new BarPlot("failover", title, cases, "ms", true, series);
     }
+
     /** Adds a series with a bar for each category that has a positive value, unless there is none. */
     private static <T> void addBars(
             List<BarPlot.Series> series, String name, List<T> categories, Function<T, Double> value) {

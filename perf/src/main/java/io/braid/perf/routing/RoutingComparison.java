@@ -26,6 +26,7 @@ record RoutingComparison(
                 .sorted()
                 .toArray();
     }
+
     /** The client may see a change before the first broker logs it, which counts as zero. */
     private double[] staleMs() {
         return changes.stream()

@@ -40,6 +40,7 @@ abstract class RoutingExperiment extends Benchmark {
         defer(cluster::close);
         cluster.start();
     }
+
     /** Returns a producer builder whose client finds leaders in the given mode. */
     final ProducerBuilder<byte[], byte[]> builder(RoutingMode mode, Consumer<ClientConfig.Builder> overrides) {
         String bootstrap = mode == RoutingMode.GATEWAY ? cluster.gateway() : cluster.bootstrap();
@@ -47,10 +48,12 @@ abstract class RoutingExperiment extends Benchmark {
                 .client(client ->
                         overrides.accept(client.watch(mode == RoutingMode.WATCH).clientId("routing-" + mode.text())));
     }
+
     /** Sends single records at a fixed rate while the task runs. */
     final Acknowledgments sendDuring(LoadProducer producer, int rate, Driver.Task task) throws Exception {
         return new SteadyLoad(producer, cluster.topic(), partitions, rate, size).during(task);
     }
+
     /** Returns a table with a row per metric, and a column per line that is named by one of its fields. */
     static String table(String metrics, String field, List<ResultLine> lines) {
         Table table = new Table("", lines.stream().map(line -> line.string(field)));

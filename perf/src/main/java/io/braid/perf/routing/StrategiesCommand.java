@@ -69,6 +69,7 @@ final class StrategiesCommand extends RoutingExperiment {
         }
         err().println(table("strategies table", "strategy", results));
     }
+
     /** Measures the throughput of large batches, and then the latency and broker CPU time of single records. */
     private ResultLine measureHealthy(RoutingMode strategy) throws Exception {
         ResultLine line = new ResultLine(strategy.strategy()).put("mbPerS", mbPerS(strategy));
@@ -86,6 +87,7 @@ final class StrategiesCommand extends RoutingExperiment {
                     .put("p99Ms", RoutingComparison.percentile(ms, 99));
         }
     }
+
     /** Returns the throughput from the first send to the last acknowledgment. */
     private double mbPerS(RoutingMode strategy) {
         byte[] value = new byte[size];
@@ -104,6 +106,7 @@ final class StrategiesCommand extends RoutingExperiment {
             return records * size * 1e3 / (System.nanoTime() - startNs);
         }
     }
+
     /** Runs the failure scenarios. The cluster is healthy before and after. */
     private void measureFailures(RoutingMode strategy, ResultLine line) throws Exception {
         log(strategy.strategy() + ", with node failures");

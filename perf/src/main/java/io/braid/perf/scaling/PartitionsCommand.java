@@ -136,6 +136,7 @@ public final class PartitionsCommand extends Benchmark {
             print(line);
         }
     }
+
     /** Runs each system in turn at each topic count, starting with Braid. */
     private void compareWithPeers(SeriesPlan plan) throws Exception {
         require(

@@ -36,6 +36,7 @@ final class ViewLatency {
     private final LatencyRecorder took = new LatencyRecorder();
     private final SendFailures failures = new SendFailures();
     private volatile long firstTimed = Long.MAX_VALUE;
+
     /** Writes at a fixed rate and adds the latency percentiles to the line, ignoring the first third of the records. */
     void run(LocalCluster node, String view, LoadTopics topics, int size, int rate, int seconds, ResultLine line) {
         long all = (long) rate * seconds;

@@ -28,14 +28,17 @@ public record Api<R>(ApiKeys key, short version, BiFunction<ByteBufferAccessor, 
     public static <R> Api<R> of(ApiKeys key, int version, BiFunction<ByteBufferAccessor, Short, R> parser) {
         return new Api<>(key, (short) version, parser);
     }
+
     /** Returns an API whose responses the caller parses. */
     public static Api<ByteBuffer> unparsed(ApiKeys key, int version) {
         return of(key, version, (body, unused) -> body.buffer());
     }
+
     /** Parses the body of a response without copying its records. */
     public R parse(ByteBuffer body) {
         return parser.apply(new ByteBufferAccessor(body), version);
     }
+
     /** Encodes a request with its length and header into a direct buffer, so that it can be sent repeatedly. */
     public ByteBuffer frame(String clientId, ApiMessage request) {
         RequestHeader header = new RequestHeader(key, version, clientId, 0);

@@ -29,6 +29,7 @@ public final class Requests {
     private static final int MAX_WAIT_MS = 500;
 
     private Requests() {}
+
     /** Returns a request with {@code acks=all} and one batch per partition. */
     public static ProduceRequestData produce(List<TopicPartition> partitions, IntFunction<MemoryRecords> batch) {
         List<TopicProduceData> topics = byTopic(
@@ -42,6 +43,7 @@ public final class Requests {
         request.topicData().addAll(topics);
         return request;
     }
+
     /** Returns a request without a fetch session. */
     public static FetchRequestData fetch(List<TopicPartition> partitions, int maxBytes, IntToLongFunction offset) {
         List<FetchTopic> topics = byTopic(
@@ -69,6 +71,7 @@ public final class Requests {
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setTopics(topics);
     }
+
     /** Creates an entry for each partition, and then one for each topic from its name and partition entries. */
     public static <T, P> List<T> byTopic(
             List<TopicPartition> partitions, IntFunction<P> partition, BiFunction<String, List<P>, T> topic) {
