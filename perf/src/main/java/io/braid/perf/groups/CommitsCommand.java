@@ -78,7 +78,8 @@ final class CommitsCommand extends ClusterBenchmark {
             }
             consumer.assign(offsets.keySet());
             FixedSchedule schedule = new FixedSchedule(System.nanoTime(), Math.max(1, rate));
-            for (long number = 0; System.nanoTime() - endNs < 0; number++) {
+            // Commit at least once, because a consumer's start can outlast a short run on a busy machine.
+            for (long number = 0; number == 0 || System.nanoTime() - endNs < 0; number++) {
                 OffsetAndMetadata next = new OffsetAndMetadata(number + 1);
                 offsets.replaceAll((partition, before) -> next);
                 long sinceNs = rate > 0 ? schedule.await(number * groups) : System.nanoTime();
