@@ -252,8 +252,46 @@ class CodecTest {
                         "1200" + "06557365723a61" + "02010174" + "01" + "012a" + "0810" + "00"));
     }
 
+    /** The enum constants and optional parts that {@link #records} omits. */
+    static Stream<Arguments> recordVariants() {
+        Relocation settled = new Relocation(1, new Location(2, 3), 4, 5, Optional.empty(), List.of());
+        TopicImage topic = new TopicImage(ID, "t", 2, true, Placements.of(new Placement(0, 3, 5, 1, 16)), Configs.EMPTY)
+                .withMirror(MIRROR)
+                .withRelocations(Relocations.NONE.with(List.of(settled), 9));
+        return Stream.of(
+                Arguments.of(
+                        new MetadataRecord.TopicCreated(topic),
+                        "0902" + ID_HEX + "01740201" + "010003050110" + "0001" + MIRROR_HEX + "0101020604050000"
+                                + "0900"),
+                Arguments.of(new MetadataRecord.PoolCreated(1, PoolClass.ORDINARY, 3, false), "07000100030000"),
+                Arguments.of(new MetadataRecord.PoolCreated(1, PoolClass.PINNED, 3, false), "07000102030000"),
+                restoreIn(Restore.Phase.CREATING, "00"),
+                restoreIn(Restore.Phase.COPYING, "01"),
+                restoreIn(Restore.Phase.CANCELED, "04"),
+                restoreWith(RestoreSpec.OnConflict.FAIL, "00"),
+                restoreWith(RestoreSpec.OnConflict.SKIP, "01"),
+                erasureOf(ErasureTarget.Kind.KEYS, "00"),
+                erasureOf(ErasureTarget.Kind.COPY, "02"));
+    }
+
+    private static Arguments restoreWith(RestoreSpec.OnConflict onConflict, String hex) {
+        RestoreSpec spec = new RestoreSpec(TopicScope.prefix("a"), "b", List.of(3), true, onConflict);
+        return Arguments.of(
+                new MetadataRecord.RestoreChanged(
+                        new Restore(7, spec, "p", 4, RESTORE.phase(), RESTORE.progress(), "e")),
+                "1b00" + RESTORE_HEX.replace("020170", hex + "0170") + "00");
+    }
+
+    private static Arguments erasureOf(ErasureTarget.Kind kind, String hex) {
+        List<ErasureTarget> targets = List.of(new ErasureTarget(kind, "d", ID, List.of(new ErasureTarget.End(1, 8))));
+        return Arguments.of(
+                new MetadataRecord.ErasureChanged(new Erasure(
+                        ERASURE.request(), ERASURE.origin(), ERASURE.state(), 6, ERASURE.keys(), targets, STEPS)),
+                "1e00" + ERASURE_HEX.replace("010164", hex + "0164") + "00");
+    }
+
     @ParameterizedTest
-    @MethodSource("records")
+    @MethodSource({"records", "recordVariants"})
     void recordsMatchGoldenBytes(MetadataRecord record, String hex) {
         ByteWriter out = new ByteWriter();
         RecordCodec.write(out, record);
@@ -434,8 +472,45 @@ class CodecTest {
                         "0f00" + "00" + "0102010168854786470000"));
     }
 
+    /** The enum constants and optional parts that {@link #commands} omits. */
+    static Stream<Arguments> commandVariants() {
+        return Stream.of(
+                Arguments.of(new Command.AlterPool(1, 3, Optional.of(false)), "0e0001030000"),
+                Arguments.of(new Command.ElectLeaders(Command.Election.PREFERRED, List.of()), "0d00000000"),
+                Arguments.of(new Command.AlterErasure(ERASURE, Optional.empty()), "2000" + ERASURE_HEX + "0000"),
+                Arguments.of(new Command.ReportErasures(Erasure.State.STARTING, List.of()), "2100010000"),
+                Arguments.of(new Command.ReportErasures(Erasure.State.COMPLETE, List.of()), "2100030000"),
+                Arguments.of(new Command.CreatePartitions(List.of(), POLICY, false), "090100" + "0102030000"),
+                operation(ConfigChange.Kind.DELETE, "01"),
+                operation(ConfigChange.Kind.APPEND, "02"),
+                operation(ConfigChange.Kind.SUBTRACT, "03"),
+                mirror(MirrorChange.AlterLink.pause(false), "0200" + "0000000100"),
+                mirror(new MirrorChange.SetAllStates(7, 2, MirrorState.MIRRORING), "0b00070200"),
+                mirror(new MirrorChange.SetAllStates(7, 2, MirrorState.PROMOTING), "0b00070201"),
+                mirror(new MirrorChange.AdvancePromotion(7, 2, Promotion.Phase.WAITING, List.of()), "090007020000"),
+                mirror(new MirrorChange.AdvancePromotion(7, 2, Promotion.Phase.FENCING, List.of()), "090007020100"),
+                schema(new SchemaChange.Copy(Optional.empty(), 4, List.of()), "0500" + "000800"));
+    }
+
+    private static Arguments operation(ConfigChange.Kind kind, String hex) {
+        ConfigChange change =
+                new ConfigChange((byte) 2, "t", false, List.of(new ConfigChange.Operation(kind, "k", "v", "i")));
+        return Arguments.of(
+                new Command.AlterConfigs(List.of(change), true), "0a0001010201740001" + hex + "016b0176016900");
+    }
+
+    @Test
+    void deeplyNestedCommandsAreRejectedWithoutRecursion() {
+        for (String level : List.of("1800" + ID_HEX + "0500", "1d00" + "0000000000000007" + "00")) {
+            byte[] bytes = HexFormat.of().parseHex("00" + ID_HEX + "ac020100" + level.repeat(50_000));
+            assertThatThrownBy(() -> CommandCodec.decode(bytes))
+                    .isInstanceOf(MalformedException.class)
+                    .hasMessage("a nested command contains another one");
+        }
+    }
+
     @ParameterizedTest
-    @MethodSource("commands")
+    @MethodSource({"commands", "commandVariants"})
     void commandsMatchGoldenBytes(Command command, String hex) {
         Proposal proposal = new Proposal(new RequestId(ID, 300, 299), command);
         byte[] bytes = CommandCodec.encode(proposal);
