@@ -3,6 +3,7 @@ package io.braid.controller;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageBuilder;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.AclsChanged;
 import io.braid.image.MetadataRecord.BrokerCordoned;
@@ -21,6 +22,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.message.UnknownFormatException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -205,7 +207,7 @@ public final class SnapshotCodec {
 
         private void record(MetadataRecord record) {
             out.writeByte(RECORD);
-            RecordCodec.write(out, record);
+            MetadataCodecs.writeMetadataRecord(out, record);
             records++;
             flushIfFull();
         }
@@ -329,7 +331,7 @@ public final class SnapshotCodec {
         }
 
         private void record(ByteReader in) {
-            MetadataRecord record = RecordCodec.read(in);
+            MetadataRecord record = MetadataCodecs.readMetadataRecord(in);
             try {
                 record.applyTo(image);
             } catch (IllegalStateException e) {

@@ -2,6 +2,7 @@ package io.braid.controller;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageBuilder;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.StoredTopics;
 import io.braid.image.TopicFile;
@@ -86,7 +87,7 @@ final class TopicFileParts {
         for (int i = 0; i < counts.length; i++) {
             out.writeByte(SHAPE);
             out.writeVarint(counts[i]);
-            RecordCodec.write(out, new MetadataRecord.TopicCreated(shapes.get(i)));
+            MetadataCodecs.writeMetadataRecord(out, new MetadataRecord.TopicCreated(shapes.get(i)));
             afterPart.run();
         }
         for (int i = 0; i < removed.length; i++) {
@@ -123,7 +124,7 @@ final class TopicFileParts {
 
     void readShape(ByteReader in) {
         int count = in.readVarint();
-        MetadataRecord shape = RecordCodec.read(in);
+        MetadataRecord shape = MetadataCodecs.readMetadataRecord(in);
         require(last != null && shape instanceof MetadataRecord.TopicCreated, "shape");
         last.counts.add(count);
         last.shapes.add(((MetadataRecord.TopicCreated) shape).topic());

@@ -18,39 +18,15 @@ public record Promotion(long id, TopicScope scope, boolean forced, Phase phase, 
         report = List.copyOf(report);
     }
 
-    /** The phases in order. Only {@link #FENCING} can return to the previous phase. The ids are persisted. */
+    /** The phases in order. Only {@link #FENCING} can return to the previous phase. */
     public enum Phase {
         /** The link keeps copying until no partition lags or has an open transaction. */
-        WAITING(0),
+        WAITING,
         /** The topics stop accepting copies, and the driver compares them with the source again. */
-        FENCING(1),
+        FENCING,
         /** The driver aborts open transactions, syncs offsets once more, and makes the topics writable. */
-        FINISHING(2),
-        DONE(3);
-
-        private final byte id;
-
-        Phase(int id) {
-            this.id = (byte) id;
-        }
-
-        public byte id() {
-            return id;
-        }
-
-        /**
-         * Returns the phase with the given id.
-         *
-         * @throws IllegalArgumentException if the id is unknown
-         */
-        public static Phase of(byte id) {
-            for (Phase each : values()) {
-                if (each.id == id) {
-                    return each;
-                }
-            }
-            throw new IllegalArgumentException("promotion phase " + id);
-        }
+        FINISHING,
+        DONE
     }
 
     public boolean done() {

@@ -84,8 +84,9 @@ public record TopicMirror(Uuid linkId, String link, MirrorState state, Uuid idMa
 
     /** Omits the identity hash of the enum, which differs between processes. */
     @Override
+    @SuppressWarnings("EnumOrdinal")
     public int hashCode() {
-        return Objects.hash(linkId, state.id(), idMask, faults);
+        return Objects.hash(linkId, state.ordinal(), idMask, faults);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.braid.quorum;
 
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -55,7 +55,7 @@ public final class CommandSender {
         pending.sequence = nextSequence++;
         inFlight.put(pending.sequence, pending);
         RequestId id = new RequestId(client, pending.sequence, inFlight.firstKey());
-        pending.bytes = CommandCodec.encode(new Proposal(id, pending.command));
+        pending.bytes = ProposalCodec.encode(new Proposal(id, pending.command));
         return pending;
     }
 

@@ -1,10 +1,10 @@
 package io.braid.quorum;
 
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataBudget;
 import io.braid.controller.NewTopicDefaults;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
@@ -203,7 +203,7 @@ public final class ControllerService implements AutoCloseable {
 
     private static Optional<Proposal> decode(byte[] bytes) {
         try {
-            return Optional.of(CommandCodec.decode(bytes));
+            return Optional.of(ProposalCodec.decode(bytes));
         } catch (MalformedException e) {
             LOG.warn("rejected a malformed command: {}", e.getMessage());
             return Optional.empty();

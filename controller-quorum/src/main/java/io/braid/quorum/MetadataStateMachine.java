@@ -1,8 +1,8 @@
 package io.braid.quorum;
 
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataState;
+import io.braid.controller.ProposalCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
@@ -151,7 +151,7 @@ final class MetadataStateMachine extends BaseStateMachine {
         synchronized (applying) {
             result = replica.apply(
                     entry.getIndex(),
-                    () -> submission != null ? submission.proposal() : CommandCodec.decode(data.toByteArray()));
+                    () -> submission != null ? submission.proposal() : ProposalCodec.decode(data.toByteArray()));
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             snapshots.onApplied(data.size());
         }

@@ -2,11 +2,11 @@ package io.braid.quorum;
 
 import io.braid.controller.Admission;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
@@ -125,7 +125,7 @@ public final class QuorumNode implements AutoCloseable {
         if (proposal.command().validateOnly()) {
             return CompletableFuture.completedFuture(replica.state().preview(proposal.command()));
         }
-        byte[] bytes = CommandCodec.encode(proposal);
+        byte[] bytes = ProposalCodec.encode(proposal);
         if (bytes.length > Limits.MAX_COMMAND_BYTES) {
             return CompletableFuture.completedFuture(CommandResult.failed(
                     Errors.INVALID_REQUEST,

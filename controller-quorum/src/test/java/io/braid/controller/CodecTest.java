@@ -17,6 +17,7 @@ import io.braid.image.FeatureRange;
 import io.braid.image.HostPattern;
 import io.braid.image.HostPermissions;
 import io.braid.image.Location;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
@@ -45,6 +46,7 @@ import io.braid.image.TopicScopes;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.message.UnknownFormatException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -294,10 +296,10 @@ class CodecTest {
     @MethodSource({"records", "recordVariants"})
     void recordsMatchGoldenBytes(MetadataRecord record, String hex) {
         ByteWriter out = new ByteWriter();
-        RecordCodec.write(out, record);
+        MetadataCodecs.writeMetadataRecord(out, record);
         assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(hex);
         ByteReader in = new ByteReader(HexFormat.of().parseHex(hex));
-        assertThat(RecordCodec.read(in)).isEqualTo(record);
+        assertThat(MetadataCodecs.readMetadataRecord(in)).isEqualTo(record);
         in.expectEnd();
     }
 
@@ -503,7 +505,7 @@ class CodecTest {
     void deeplyNestedCommandsAreRejectedWithoutRecursion() {
         for (String level : List.of("1800" + ID_HEX + "0500", "1d00" + "0000000000000007" + "00")) {
             byte[] bytes = HexFormat.of().parseHex("00" + ID_HEX + "ac020100" + level.repeat(50_000));
-            assertThatThrownBy(() -> CommandCodec.decode(bytes))
+            assertThatThrownBy(() -> ProposalCodec.decode(bytes))
                     .isInstanceOf(MalformedException.class)
                     .hasMessage("a nested command contains another one");
         }
@@ -513,9 +515,9 @@ class CodecTest {
     @MethodSource({"commands", "commandVariants"})
     void commandsMatchGoldenBytes(Command command, String hex) {
         Proposal proposal = new Proposal(new RequestId(ID, 300, 299), command);
-        byte[] bytes = CommandCodec.encode(proposal);
+        byte[] bytes = ProposalCodec.encode(proposal);
         assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("00" + ID_HEX + "ac020100" + hex);
-        assertThat(CommandCodec.decode(bytes)).isEqualTo(proposal);
+        assertThat(ProposalCodec.decode(bytes)).isEqualTo(proposal);
     }
 
     @Test
@@ -561,17 +563,17 @@ class CodecTest {
 
     @Test
     void errorNamesUnknownFormat() {
-        assertThatThrownBy(() -> RecordCodec.read(new ByteReader(new byte[] {1, 9, 0})))
+        assertThatThrownBy(() -> MetadataCodecs.readMetadataRecord(new ByteReader(new byte[] {1, 9, 0})))
                 .isInstanceOf(UnknownFormatException.class)
                 .hasMessageContaining("record of type 1 version 9");
-        assertThatThrownBy(() -> RecordCodec.read(new ByteReader(new byte[] {99, 0, 0})))
+        assertThatThrownBy(() -> MetadataCodecs.readMetadataRecord(new ByteReader(new byte[] {99, 0, 0})))
                 .isInstanceOf(UnknownFormatException.class);
     }
 
     @Test
     void taggedFieldsOfNewerReleasesAreSkipped() {
         ByteReader in = new ByteReader(HexFormat.of().parseHex("040001" + "02" + "05026162" + "0700"));
-        assertThat(RecordCodec.read(in)).isEqualTo(new MetadataRecord.BrokerUnfenced(1));
+        assertThat(MetadataCodecs.readMetadataRecord(in)).isEqualTo(new MetadataRecord.BrokerUnfenced(1));
         in.expectEnd();
     }
 
@@ -579,7 +581,7 @@ class CodecTest {
     void randomBytesCauseOnlyMalformedErrors() {
         Random random = new Random(1);
         List<byte[]> good = commands()
-                .map(arguments -> CommandCodec.encode(new Proposal(
+                .map(arguments -> ProposalCodec.encode(new Proposal(
                         new RequestId(ID, 1, 0), (Command) arguments.get()[0])))
                 .toList();
         for (int i = 0; i < 20_000; i++) {
@@ -588,7 +590,7 @@ class CodecTest {
                 bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             }
             try {
-                CommandCodec.decode(bytes);
+                ProposalCodec.decode(bytes);
             } catch (MalformedException expected) {
                 assertThat(expected.getMessage()).isNotEmpty();
             }

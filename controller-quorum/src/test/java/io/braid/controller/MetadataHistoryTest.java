@@ -7,6 +7,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.DelegationToken;
 import io.braid.image.Endpoint;
 import io.braid.image.ImageChanges;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.ShardImage;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
@@ -40,7 +41,7 @@ class MetadataHistoryTest {
         for (int i = 0; i < count; i++) {
             Command command = i == 0 ? new Command.CreateCluster("c", (short) 1) : randomCommand(random, state.image());
             Proposal proposal = new Proposal(new RequestId(CLIENT, i, Math.max(0, i - 3)), command);
-            Proposal sent = CommandCodec.decode(CommandCodec.encode(proposal));
+            Proposal sent = ProposalCodec.decode(ProposalCodec.encode(proposal));
             assertThat(sent).isEqualTo(proposal);
             ClusterImage before = state.image();
             MetadataState.Applied applied = state.apply(i + 1, sent);
@@ -48,8 +49,9 @@ class MetadataHistoryTest {
             assertThat(applied.result().version()).isEqualTo(state.image().version());
             if (!applied.records().isEmpty()) {
                 ByteWriter out = new ByteWriter();
-                RecordCodec.writeAll(out, applied.records());
-                follower = follower.apply(i + 1, RecordCodec.readAll(new ByteReader(out.toByteArray())));
+                out.writeList(applied.records(), MetadataCodecs::writeMetadataRecord);
+                follower = follower.apply(
+                        i + 1, new ByteReader(out.toByteArray()).readList(MetadataCodecs::readMetadataRecord));
             }
             assertThat(follower).isEqualTo(state.image());
             assertChanges(before, state.image());

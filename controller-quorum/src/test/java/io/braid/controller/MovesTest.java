@@ -7,6 +7,7 @@ import io.braid.controller.Command.CordonBroker;
 import io.braid.controller.Command.MoveShards;
 import io.braid.controller.Command.ShardMove;
 import io.braid.image.ClusterImage;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
 import io.braid.protocol.message.ByteReader;
@@ -253,21 +254,22 @@ class MovesTest {
     void onlyMovingShardsUseNewerFormat() {
         ShardImage moving = new ShardImage(65_537, List.of(1, 2, 3), List.of(2), -1, 4, 5, 2, List.of(1), List.of(3));
         ByteWriter out = new ByteWriter();
-        RecordCodec.write(out, new MetadataRecord.ShardChanged(moving));
+        MetadataCodecs.writeMetadataRecord(out, new MetadataRecord.ShardChanged(moving));
         String hex = "0801" + "818004" + "03010203" + "0102" + "01" + "04" + "05" + "04" + "0101" + "0103" + "00";
         assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo(hex);
-        assertThat(RecordCodec.read(new ByteReader(HexFormat.of().parseHex(hex))))
+        assertThat(MetadataCodecs.readMetadataRecord(
+                        new ByteReader(HexFormat.of().parseHex(hex))))
                 .isEqualTo(new MetadataRecord.ShardChanged(moving));
         ByteWriter atRest = new ByteWriter();
-        RecordCodec.write(atRest, new MetadataRecord.ShardChanged(moving.moved()));
+        MetadataCodecs.writeMetadataRecord(atRest, new MetadataRecord.ShardChanged(moving.moved()));
         assertThat(atRest.toByteArray()[1]).as("version").isZero();
     }
 
     @Test
     void onlyValidateOnlyUpgradeUsesNewerFormat() {
-        byte[] proposed = CommandCodec.encode(
+        byte[] proposed = ProposalCodec.encode(
                 new Proposal(new RequestId(new Uuid(1, 1), 0, 0), new Command.RaiseMetadataVersion((short) 2, true)));
-        assertThat(CommandCodec.decode(proposed).command())
+        assertThat(ProposalCodec.decode(proposed).command())
                 .isEqualTo(new Command.RaiseMetadataVersion((short) 2, true));
     }
 }

@@ -423,7 +423,7 @@ class PartitionMovesTest {
     private CommandResult apply(Command command) {
         SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder(image());
         CommandResult result = brokers.controller()
-                .apply(CommandCodec.decode(CommandCodec.encode(proposal(command)))
+                .apply(ProposalCodec.decode(ProposalCodec.encode(proposal(command)))
                         .command());
         SnapshotCodec.encode(image(), decoder::accept);
         ClusterImage decoded = decoder.finish().image();

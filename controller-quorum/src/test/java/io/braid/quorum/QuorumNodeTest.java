@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -163,7 +163,7 @@ class QuorumNodeTest {
     @Test
     void aMillionPartitionsAreOneSmallEntry() throws Exception {
         Command command = TestClusters.topic("million", 1_000_000);
-        assertThat(CommandCodec.encode(new Proposal(new RequestId(Uuid.randomUuid(), 0, 0), command)))
+        assertThat(ProposalCodec.encode(new Proposal(new RequestId(Uuid.randomUuid(), 0, 0), command)))
                 .hasSizeLessThan(1_000);
         try (QuorumNode node = start(5_000)) {
             TestClusters.createWithOneBroker(node);

@@ -5,12 +5,13 @@ import io.braid.generator.Declaration.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Emits the Java type of a message, record or enum, with its nested types. */
+/** Emits the Java type of a message, record, union or enum, with its nested types. */
 record ClassEmitter(Types types, Declaration type, JavaSource out) {
     void emit() {
         switch (type.kind) {
             case MESSAGE -> messageClass();
             case RECORD -> recordClass();
+            case UNION -> unionInterface();
             case ENUM -> enumClass();
             case CUSTOM -> throw new IllegalStateException("custom types are hand-written");
         }
@@ -50,8 +51,22 @@ record ClassEmitter(Types types, Declaration type, JavaSource out) {
                         + String.join(" ", field.line().comments()));
             }
         }
-        out.member(comments, "public record " + type.name + "(" + types.parameters(type.fields) + ") {");
+        String implemented = type.implemented.map(name -> " implements " + name).orElse("");
+        out.member(
+                comments,
+                "public record " + type.name + "(" + types.parameters(type.fields) + ")" + implemented + " {");
         new CreatorEmitter(types, type, out).emitForRecord();
+    }
+
+    private void unionInterface() {
+        out.member(type.line.comments(), "public sealed interface " + type.name + " {");
+        for (Declaration.Method method : type.methods.values()) {
+            out.member(method.line().comments());
+            method.fallback()
+                    .ifPresentOrElse(
+                            value -> out.add("default " + method.signature() + " {", "return " + value + ";", "}"),
+                            () -> out.add(method.signature() + ";"));
+        }
     }
 
     private void enumClass() {

@@ -3,7 +3,7 @@ package io.braid.generator;
 import io.braid.generator.Declaration.Field;
 import java.util.List;
 
-/** Emits the class that has a write and a read method for each record, enum and custom type of a schema. */
+/** Emits the class that has a write and a read method for each record, union, enum and custom type of a schema. */
 record CodecsEmitter(Types types, JavaSource out) {
     void emit(Schema schema) {
         out.member(List.of("Encodes and decodes the types of " + schema.file() + "."));
@@ -19,6 +19,9 @@ record CodecsEmitter(Types types, JavaSource out) {
                     List.of(), "public static %s read%s(ByteReader in) {".formatted(type.javaName(), type.codecName()));
             read(type);
             out.add("}");
+            if (type.kind == Declaration.Kind.UNION) {
+                new UnionEmitter(types, type, out).caseMethods();
+            }
         }
         out.add("}");
     }
@@ -29,6 +32,7 @@ record CodecsEmitter(Types types, JavaSource out) {
                 type.fields.stream()
                         .filter(Field::isAlwaysSent)
                         .forEach(field -> out.add(types.of(field).write("value." + field.name() + "()") + ";"));
+            case UNION -> new UnionEmitter(types, type, out).write();
             case ENUM -> {
                 // Without a default, the compiler reports a constant that the schema omits.
                 out.add("var code = switch (value) {");
@@ -43,6 +47,7 @@ record CodecsEmitter(Types types, JavaSource out) {
         switch (type.kind) {
             case RECORD ->
                 out.add("return new " + type.javaName() + "(" + JavaSource.join(type.fields, this::component) + ");");
+            case UNION -> out.add("return read" + type.codecName() + "OfType(in.readVarint(), in);");
             case ENUM -> readEnum(type);
             default -> out.add("return " + type.read + ";");
         }

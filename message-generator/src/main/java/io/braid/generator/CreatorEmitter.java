@@ -39,12 +39,10 @@ record CreatorEmitter(Types types, Declaration type, JavaSource out) {
     }
 
     void emitForRecord() {
-        List<Field> copied = type.fields.stream()
-                .filter(field -> !types.stored(field).equals(field.name()))
-                .toList();
-        if (!copied.isEmpty()) {
+        List<String> statements = compactConstructor();
+        if (!statements.isEmpty()) {
             out.member(List.of(), "public " + type.name + " {");
-            copied.forEach(field -> out.add(field.name() + " = " + types.stored(field) + ";"));
+            statements.forEach(out::add);
             out.add("}");
         }
         for (Creator creator : type.creators) {
@@ -53,6 +51,20 @@ record CreatorEmitter(Types types, Declaration type, JavaSource out) {
             String call = creator.style() == Style.NEW ? "this" : "return new " + type.name;
             out.member(creator.line().comments(), signature(creator), call + "(" + all + ");", "}");
         }
+    }
+
+    /** Copies collections and checks the requirements. The cases of a union are stored, so they also reject null early. */
+    private List<String> compactConstructor() {
+        List<String> statements = new ArrayList<>();
+        for (Field field : type.fields) {
+            if (!types.stored(field).equals(field.name())) {
+                statements.add(field.name() + " = " + types.stored(field) + ";");
+            } else if (type.caseNumber.isPresent() && !types.of(field).isPrimitive()) {
+                statements.add("Objects.requireNonNull(" + field.name() + ");");
+            }
+        }
+        statements.addAll(type.checks("IllegalArgumentException"));
+        return statements;
     }
 
     private String signature(Creator creator) {

@@ -1,15 +1,19 @@
 package io.braid.generator;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
-/** A message, record, enum or custom type. Only the parser modifies it. */
+/** A message, record, union, enum or custom type. Only the parser modifies it. */
 final class Declaration {
     enum Kind {
         MESSAGE,
         RECORD,
+        UNION,
         ENUM,
         CUSTOM
     }
@@ -54,6 +58,12 @@ final class Declaration {
         }
     }
 
+    /** One encoding of a union's case. A value is written in the first version whose condition it meets. */
+    record Version(Optional<String> condition, List<Field> fields) {}
+
+    /** A method of a union, which each case implements with one line. */
+    record Method(Line line, String signature, boolean isVoid, Optional<String> fallback) {}
+
     final Schema schema;
     final Optional<Declaration> outer;
     final Line line;
@@ -66,6 +76,14 @@ final class Declaration {
     final List<Declaration> nested = new ArrayList<>();
     final List<Line> javaMembers = new ArrayList<>();
     final List<String> requirements = new ArrayList<>();
+    final List<Version> versions = new ArrayList<>();
+    final Map<String, Method> methods = new LinkedHashMap<>();
+
+    /** The type number, if this record is a case of a union. */
+    OptionalInt caseNumber = OptionalInt.empty();
+
+    /** The name of a union's values in errors. */
+    String description = "";
 
     /** Whether the Java type is hand-written, so that only its codec is generated. */
     boolean external;
@@ -73,6 +91,7 @@ final class Declaration {
     boolean isAbstract;
     Optional<String> apiKey = Optional.empty();
     String base = "VendorMessage";
+    Optional<String> implemented = Optional.empty();
     Optional<String> stopCondition = Optional.empty();
     Optional<String> initial = Optional.empty();
     String codeType = "";
@@ -103,5 +122,29 @@ final class Declaration {
     /** Returns the suffix of the type's methods in {@link Schema#codecsClass}. */
     String codecName() {
         return qualifiedName().replace(".", "");
+    }
+
+    List<Declaration> cases() {
+        return nested.stream().filter(type -> type.caseNumber.isPresent()).toList();
+    }
+
+    /** Returns the declared versions, followed by the record's own fields unless they already cover every value. */
+    List<Version> allVersions() {
+        List<Version> all = new ArrayList<>(versions);
+        if (all.stream().allMatch(version -> version.condition().isPresent())) {
+            all.add(new Version(Optional.empty(), fields));
+        }
+        return all;
+    }
+
+    /** Returns the statements that throw an exception if a requirement is not met. */
+    List<String> checks(String exception) {
+        List<String> statements = new ArrayList<>();
+        for (String condition : requirements) {
+            String problem = name + " requires " + condition.replace("\"", "'");
+            statements.addAll(
+                    List.of("if (!(" + condition + ")) {", "throw new " + exception + "(\"" + problem + "\");", "}"));
+        }
+        return statements;
     }
 }

@@ -21,10 +21,7 @@ record EncodingEmitter(Types types, Declaration message, JavaSource out) {
         out.override((isBody ? "void decodeBody" : "protected final void decode") + "(ByteReader in) {");
         fields.forEach(field ->
                 out.add("this." + field.name() + " = " + types.of(field).read() + ";"));
-        for (String condition : message.requirements) {
-            String problem = message.name + " requires " + condition.replace("\"", "'");
-            out.add("if (!(" + condition + ")) {", "throw new MalformedException(\"" + problem + "\");", "}");
-        }
+        message.checks("MalformedException").forEach(out::add);
         finish("decodeBody(in);");
 
         if (message.isAbstract) {

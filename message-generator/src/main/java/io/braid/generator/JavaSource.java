@@ -14,6 +14,7 @@ final class JavaSource {
             "io.braid.protocol.message.ByteReader",
             "io.braid.protocol.message.ByteWriter",
             "io.braid.protocol.message.MalformedException",
+            "io.braid.protocol.message.UnknownFormatException",
             "io.braid.protocol.message.VendorMessage",
             "java.util.Collections",
             "java.util.List",

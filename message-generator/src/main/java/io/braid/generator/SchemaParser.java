@@ -4,12 +4,17 @@ import io.braid.generator.Declaration.Constant;
 import io.braid.generator.Declaration.Creator;
 import io.braid.generator.Declaration.Field;
 import io.braid.generator.Declaration.Kind;
+import io.braid.generator.Declaration.Method;
 import io.braid.generator.Declaration.Modifier;
 import io.braid.generator.Declaration.Tagged;
+import io.braid.generator.Declaration.Version;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -24,7 +29,11 @@ final class SchemaParser {
     private static final String NAME = "(?<name>[A-Z][\\w.]*)";
     private static final String MESSAGE =
             "(?<abstract>abstract )?message " + NAME + "(?:\\((?<key>[\\w.]+)\\))?(?: extends (?<base>\\w+))?" + BODY;
-    private static final String RECORD = "(?<external>external )?record " + NAME + INITIAL + BODY;
+    private static final String RECORD = "(?<external>external )?record " + NAME
+            + "(?: as (?<java>\\S+))?(?: implements (?<interface>\\S+))?" + INITIAL + BODY;
+    private static final String UNION = "(?<external>external )?union " + NAME + " \"(?<description>.+)\" \\{";
+    private static final String CASE = "case (?<number>\\d+) " + NAME + BODY;
+    private static final String METHOD = "method (?<signature>(?<result>\\S+) (?<name>\\w+)\\(.*?\\))" + INITIAL;
     private static final String ENUM =
             "(?<external>external )?enum " + NAME + " as (?<code>int8|varint|string)(?: else (?<else>\\w+))? \\{";
     private static final String CUSTOM = "custom " + NAME + "(?: as (?<java>\\S+))?" + INITIAL + "(?: \\{)?";
@@ -38,6 +47,7 @@ final class SchemaParser {
 
     private final String file;
     private final List<String> lines;
+    private final Map<String, Pattern> patterns = new HashMap<>();
     private int position;
     private Line line;
     private Matcher match;
@@ -105,7 +115,8 @@ final class SchemaParser {
         body(() -> {
             switch (type.kind) {
                 case MESSAGE -> messageMember(type);
-                case RECORD -> member(type);
+                case RECORD -> recordMember(type);
+                case UNION -> unionMember(type);
                 case ENUM -> constant(type);
                 case CUSTOM -> customCode(type);
             }
@@ -125,6 +136,17 @@ final class SchemaParser {
             type = create.apply(Kind.RECORD);
             type.external = group("external").isPresent();
             type.initial = group("initial");
+            type.javaType = group("java").orElse(type.name);
+            type.implemented = group("interface");
+        } else if (matches(UNION)) {
+            type = create.apply(Kind.UNION);
+            type.external = group("external").isPresent();
+            type.description = match.group("description");
+        } else if (outer.isPresent() && matches(CASE)) {
+            type = create.apply(Kind.RECORD);
+            type.external = outer.get().external;
+            type.implemented = Optional.of(outer.get().name);
+            type.caseNumber = OptionalInt.of(Integer.parseInt(match.group("number")));
         } else if (matches(ENUM)) {
             type = create.apply(Kind.ENUM);
             type.external = group("external").isPresent();
@@ -136,7 +158,7 @@ final class SchemaParser {
             type.javaType = group("java").orElse(type.name);
             type.initial = group("initial");
         } else {
-            throw expected("a message, record, enum or custom type");
+            throw expected("a message, record, union, enum or custom type");
         }
         return type;
     }
@@ -153,6 +175,53 @@ final class SchemaParser {
         }
     }
 
+    private void unionMember(Declaration union) {
+        if (matches(CASE)) {
+            union.nested.add(declaration(union.schema, Optional.of(union)));
+        } else if (matches(METHOD)) {
+            union.methods.put(
+                    match.group("name"),
+                    new Method(
+                            line,
+                            match.group("signature"),
+                            match.group("result").equals("void"),
+                            group("initial")));
+        } else {
+            member(union);
+        }
+    }
+
+    private void recordMember(Declaration type) {
+        if (type.caseNumber.isPresent() && matches("version (\\d+)(?: if (?<condition>.+))? \\{")) {
+            version(type);
+        } else if (type.caseNumber.isPresent() && matches("(\\w+): (.+)")) {
+            implementation(type, match.group(1), match.group(2));
+        } else if (!type.external && matches("require (.+)")) {
+            type.requirements.add(match.group(1));
+        } else {
+            member(type);
+        }
+    }
+
+    private void version(Declaration type) {
+        if (Integer.parseInt(match.group(1)) != type.versions.size()) {
+            throw expected("version " + type.versions.size());
+        }
+        Version version = new Version(group("condition"), new ArrayList<>());
+        type.versions.add(version);
+        body(() -> version.fields().add(field()));
+    }
+
+    private void implementation(Declaration type, String name, String code) {
+        Method method = type.outer.orElseThrow().methods.get(name);
+        if (method == null) {
+            throw line.error("unknown method " + name + "; declare it before the union's cases");
+        }
+        String text =
+                "@Override public %s {\n%s%s;\n}".formatted(method.signature(), method.isVoid() ? "" : "return ", code);
+        type.javaMembers.add(new Line(file, line.number(), text, line.comments()));
+    }
+
     private void member(Declaration type) {
         if (!type.external && matches("(@Override )?public .*")) {
             type.javaMembers.add(javaMember());
@@ -164,22 +233,23 @@ final class SchemaParser {
                     split("arguments", ", ")));
         } else if (type.outer.isEmpty() && matches("(external|record|enum|custom) .*")) {
             type.nested.add(declaration(type.schema, Optional.of(type)));
-        } else if (matches(FIELD)) {
-            field(type);
         } else {
-            throw expected("a field, such as \"varint count\"");
+            Field field = field();
+            type.fields.add(field);
+            if (field.is(Modifier.TAGGED)) {
+                addTagged(type, new Tagged(line, field.name(), Optional.empty()));
+            }
         }
     }
 
-    private void field(Declaration type) {
+    private Field field() {
+        if (!matches(FIELD)) {
+            throw expected("a field, such as \"varint count\"");
+        }
         Set<Modifier> modifiers = split("modifiers", " ").stream()
                 .map(word -> keyword(Modifier.class, word))
                 .collect(Collectors.toSet());
-        Field field = new Field(line, modifiers, match.group("type"), match.group("name"), group("initial"));
-        type.fields.add(field);
-        if (field.is(Modifier.TAGGED)) {
-            addTagged(type, new Tagged(line, field.name(), Optional.empty()));
-        }
+        return new Field(line, modifiers, match.group("type"), match.group("name"), group("initial"));
     }
 
     private void addTagged(Declaration type, Tagged tagged) {
@@ -245,7 +315,7 @@ final class SchemaParser {
     }
 
     private boolean matches(String regex) {
-        match = Pattern.compile(regex).matcher(line.text());
+        match = patterns.computeIfAbsent(regex, Pattern::compile).matcher(line.text());
         return match.matches();
     }
 

@@ -29,6 +29,7 @@ final class Types {
             throw type.line.error(type.name + " is already declared in " + other.schema.file());
         }
         type.fields.forEach(field -> owners.put(field, type));
+        type.versions.forEach(version -> version.fields().forEach(field -> owners.put(field, type)));
         type.nested.forEach(this::add);
     }
 
@@ -118,7 +119,8 @@ final class Types {
         return switch (type.kind) {
             case RECORD -> "new " + type.javaName() + "(" + JavaSource.join(type.fields, this::initial) + ")";
             case ENUM -> type.javaName() + "." + type.constants.get(0).name();
-            case CUSTOM, MESSAGE -> throw user.line().error(type.name + " has no default value; add \"= VALUE\"");
+            case CUSTOM, MESSAGE, UNION ->
+                throw user.line().error(type.name + " has no default value; add \"= VALUE\"");
         };
     }
 

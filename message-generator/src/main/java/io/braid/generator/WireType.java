@@ -23,8 +23,10 @@ record WireType(
     static final Map<String, WireType> BUILT_IN = Map.ofEntries(
             builtIn("bool", "boolean", "false", "writeBoolean(%s)", "%s.readBoolean()"),
             builtIn("int8", "byte", "(byte) 0", "writeByte(%s)", "%s.readByte()"),
+            builtIn("int16", "short", "(short) 0", "writeInt16(%s)", "%s.readInt16()"),
             builtIn("int32", "int", "0", "writeInt32(%s)", "%s.readInt32()"),
             builtIn("int64", "long", "0", "writeLong(%s)", "%s.readLong()"),
+            builtIn("varshort", "short", "(short) 0", "writeVarint(%s)", "%s.readShort()"),
             builtIn("varint", "int", "0", "writeVarint(%s)", "%s.readVarint()"),
             builtIn("varlong", "long", "0", "writeVarlong(%s)", "%s.readVarlong()"),
             builtIn("sint16", "short", "(short) 0", "writeSigned(%s)", "(short) %s.readSigned()"),
@@ -78,7 +80,11 @@ record WireType(
 
     /** Returns the condition that two values are not equal. */
     String differs(String value, String other) {
-        return BOXES.containsKey(java) ? value + " != " + other : "!Objects.deepEquals(" + value + ", " + other + ")";
+        return isPrimitive() ? value + " != " + other : "!Objects.deepEquals(" + value + ", " + other + ")";
+    }
+
+    boolean isPrimitive() {
+        return BOXES.containsKey(java);
     }
 
     private String boxed() {

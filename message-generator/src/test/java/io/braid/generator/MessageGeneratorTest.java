@@ -33,8 +33,11 @@ class MessageGeneratorTest {
                 "record A {;tagged varint x;}|3: only a concrete message can have tagged fields",
                 "enum A as int8 {;X;}|3: expected a constant with its code",
                 "custom B;message A {;B b;}|4: B has no default value",
+                "union U \"u\" {;case 1 A {;run: x();};}|4: unknown method run",
+                "union U \"u\" {;case 1 A {;version 1 {;};};}|4: expected version 0",
+                "union U \"u\" {;case 1 A {;version 0 {;bool x;};};}|5: A has no field x",
                 "api Apis.PING = 1|2: unknown catalog Apis",
-                "struct A {}|2: expected a message, record, enum or custom type"
+                "struct A {}|2: expected a message, record, union, enum or custom type"
             })
     void anErrorNamesItsLine(String lines, String error) {
         assertThatThrownBy(() -> generate(lines)).hasMessageStartingWith("Test.schema:" + error);

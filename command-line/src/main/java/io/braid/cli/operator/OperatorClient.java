@@ -20,10 +20,10 @@ import io.braid.cli.console.Failure;
 import io.braid.client.network.ClientSecurity;
 import io.braid.client.network.LoginExchange;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.controller.balance.BalancerStatus;
 import io.braid.image.BrokerImage;
@@ -291,7 +291,7 @@ public final class OperatorClient implements AutoCloseable {
      * @throws IOException with a one-line message if the entire command is rejected
      */
     public CommandResult submit(Command command) throws IOException, InterruptedException {
-        byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
+        byte[] bytes = ProposalCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
         CommandResult result = request(new SubmitCommandRequest(bytes), SubmitCommandResponse.class)
                 .result();
         if (!result.ok()) {

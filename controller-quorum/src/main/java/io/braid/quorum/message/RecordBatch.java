@@ -1,7 +1,7 @@
 package io.braid.quorum.message;
 
-import io.braid.controller.RecordCodec;
 import io.braid.controller.RequestId;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
@@ -9,6 +9,9 @@ import java.util.List;
 
 /**
  * The metadata records of one command, which advance the image from version {@code before} to {@code version}.
+ *
+ * <p>The format is: previous version varlong, new version varlong, list of records, tagged fields. From level 15, tag 0
+ * is the origin, a long: the XOR of the halves of the command's client uuid, plus its sequence.
  *
  * @param origin a hash of the command's request id, or 0 if unknown. It distinguishes two histories with equal versions
  */
@@ -29,7 +32,7 @@ public record RecordBatch(long before, long version, List<MetadataRecord> record
         ByteWriter out = new ByteWriter();
         out.writeVarlong(before);
         out.writeVarlong(version);
-        RecordCodec.writeAll(out, records);
+        out.writeList(records, MetadataCodecs::writeMetadataRecord);
         if (origin == 0) {
             out.writeNoTaggedFields();
         } else {
@@ -45,7 +48,7 @@ public record RecordBatch(long before, long version, List<MetadataRecord> record
         ByteReader in = new ByteReader(bytes);
         long before = in.readVarlong();
         long version = in.readVarlong();
-        List<MetadataRecord> records = RecordCodec.readAll(in);
+        List<MetadataRecord> records = in.readList(MetadataCodecs::readMetadataRecord);
         long[] origin = {0};
         in.readTaggedFields(field -> origin[0] = field.readLong());
         in.expectEnd();

@@ -1,8 +1,8 @@
 package io.braid.simulation.raft;
 
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.image.ClusterImage;
 import io.braid.quorum.MetadataReplica;
 import io.braid.quorum.MetadataSpace;
@@ -185,7 +185,7 @@ final class ModelMember implements RaftMember {
 
     private void apply(long index, RaftEntry entry) {
         Optional<CommandResult> result = entry instanceof RaftEntry.Write write
-                ? Optional.of(replica.apply(index, () -> CommandCodec.decode(write.encoded())))
+                ? Optional.of(replica.apply(index, () -> ProposalCodec.decode(write.encoded())))
                 : Optional.empty();
         Request request = appended.remove(index);
         if (request != null) {

@@ -1,10 +1,10 @@
 package io.braid.simulation.scale;
 
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataState;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
@@ -53,11 +53,11 @@ final class Metadata {
      * @throws IllegalStateException if the command or one of its items is rejected
      */
     CommandResult apply(Command command) {
-        byte[] entry = CommandCodec.encode(next(command));
+        byte[] entry = ProposalCodec.encode(next(command));
         sequence++;
         index++;
         MetadataState before = state;
-        Proposal proposal = CommandCodec.decode(entry);
+        Proposal proposal = ProposalCodec.decode(entry);
         MetadataState.Applied[] applied = new MetadataState.Applied[1];
         Measured cost = Measured.once(() -> applied[0] = before.apply(index, proposal));
         state = applied[0].state();

@@ -2,8 +2,8 @@ package io.braid.simulation.topics;
 
 import io.braid.broker.operations.RequestSender;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.TopicImage;
 import io.braid.quorum.message.SubmitCommandRequest;
@@ -138,7 +138,7 @@ public record TopicClient(Cluster cluster) {
     }
 
     public void submit(Command command, SeededRandom random) throws InterruptedException {
-        byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
+        byte[] bytes = ProposalCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
         cluster.world.succeeds(
                 command.toString(), sender(random.pick(cluster.machines)).exchange(new SubmitCommandRequest(bytes), 0));
     }

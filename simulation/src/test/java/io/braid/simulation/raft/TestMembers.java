@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataState;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.MetadataReplica;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.Uuid;
 final class TestMembers implements AutoCloseable {
     record Member(Voter voter, RaftMember raft, MetadataReplica replica) {
         CompletableFuture<Optional<CommandResult>> append(Proposal proposal) {
-            return raft.append(proposal, CommandCodec.encode(proposal));
+            return raft.append(proposal, ProposalCodec.encode(proposal));
         }
     }
 

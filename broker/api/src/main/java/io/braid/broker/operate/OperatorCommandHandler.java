@@ -4,11 +4,11 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.CommandResult;
 import io.braid.controller.Limits;
 import io.braid.controller.MoveStep;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.ProposalCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
@@ -43,7 +43,7 @@ public final class OperatorCommandHandler implements RespondingHandler<SubmitCom
             Caller caller, short version, SubmitCommandRequest request) {
         Command command;
         try {
-            command = CommandCodec.decode(request.proposal()).command();
+            command = ProposalCodec.decode(request.proposal()).command();
         } catch (MalformedException e) {
             return CompletableFuture.completedFuture(
                     respond(CommandResult.failed(Errors.INVALID_REQUEST, "malformed command: " + e.getMessage())));

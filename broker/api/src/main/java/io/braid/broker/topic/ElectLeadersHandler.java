@@ -56,7 +56,7 @@ public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRe
         if (type != PREFERRED && type != UNCLEAN) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
         }
-        Command.Election election = Command.Election.of(type);
+        Command.Election election = type == UNCLEAN ? Command.Election.UNCLEAN : Command.Election.PREFERRED;
         if (request.topicPartitions() == null) {
             return elect(request, election, Set.of())
                     .thenApplyAsync(outcomes -> allElectedPartitions(outcomes, memory), background);

@@ -16,7 +16,7 @@ public interface RecordFormat<R> {
      * @param value null for a tombstone
      * @return null if the record is obsolete
      * @throws io.braid.protocol.message.MalformedException if the bytes are not a valid record
-     * @throws io.braid.controller.UnknownFormatException if a newer node wrote the record
+     * @throws io.braid.protocol.message.UnknownFormatException if a newer node wrote the record
      */
     R read(byte[] key, byte[] value);
 

@@ -1,7 +1,7 @@
 package io.braid.broker.coordinator;
 
-import io.braid.controller.UnknownFormatException;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.message.UnknownFormatException;
 
 /**
  * One encoding of records as keys and values. Thread-safe.

@@ -1,10 +1,10 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.RecordLayout;
-import io.braid.controller.UnknownFormatException;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
+import io.braid.protocol.message.UnknownFormatException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

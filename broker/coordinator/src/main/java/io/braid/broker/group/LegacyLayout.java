@@ -1,11 +1,11 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.RecordLayout;
-import io.braid.controller.UnknownFormatException;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.UnknownFormatException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;

@@ -1,7 +1,7 @@
 package io.braid.broker.fuzz;
 
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
+import io.braid.controller.ProposalCodec;
 import io.braid.quorum.message.SubmitCommandRequest;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
@@ -67,7 +67,7 @@ final class Safeguards {
     private static boolean permitsOperator(byte[] proposal) {
         Command command;
         try {
-            command = CommandCodec.decode(proposal).command();
+            command = ProposalCodec.decode(proposal).command();
         } catch (RuntimeException malformed) {
             return true; // the node uses the same decoder, so it cannot execute the command either
         }

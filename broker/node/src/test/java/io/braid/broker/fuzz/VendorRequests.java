@@ -3,8 +3,8 @@ package io.braid.broker.fuzz;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
@@ -222,7 +222,7 @@ final class VendorRequests {
                 new Command.ElectLeaders(choices.pick(Command.Election.values()), List.of(id)),
                 new Command.MoveShards(List.of(
                         new Command.ShardMove(id, List.of((int) choices.number(FuzzedNode.ID, Integer.SIZE))))));
-        byte[] bytes = CommandCodec.encode(new Proposal(new RequestId(Uuid.ONE_UUID, 1, 0), command));
+        byte[] bytes = ProposalCodec.encode(new Proposal(new RequestId(Uuid.ONE_UUID, 1, 0), command));
         return choices.oneIn(2) ? Mutations.mutate(choices, bytes) : bytes;
     }
 }

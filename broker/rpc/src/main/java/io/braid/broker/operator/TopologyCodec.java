@@ -1,8 +1,8 @@
 package io.braid.broker.operator;
 
-import io.braid.controller.RecordCodec;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MetadataRecord.BrokerCordoned;
 import io.braid.image.MetadataRecord.BrokerRegistered;
@@ -23,12 +23,12 @@ final class TopologyCodec {
 
     static void write(ByteWriter out, ClusterImage image) {
         out.writeVarlong(image.version());
-        RecordCodec.writeAll(out, records(image));
+        out.writeList(records(image), MetadataCodecs::writeMetadataRecord);
     }
 
     static ClusterImage read(ByteReader in) {
         long version = in.readVarlong();
-        List<MetadataRecord> records = RecordCodec.readAll(in);
+        List<MetadataRecord> records = in.readList(MetadataCodecs::readMetadataRecord);
         try {
             return ClusterImage.EMPTY.apply(version, records);
         } catch (IllegalStateException e) {

@@ -1,7 +1,7 @@
 package io.braid.broker.audit;
 
 import io.braid.broker.operator.OperatorResponse;
-import io.braid.controller.CommandCodec;
+import io.braid.controller.ProposalCodec;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.page.DeletePrefixResponse;
@@ -228,7 +228,7 @@ final class ChangeSummary {
         }
         if (request instanceof SubmitCommandRequest submit) {
             try {
-                return CommandCodec.decode(submit.proposal()).command().toString();
+                return ProposalCodec.decode(submit.proposal()).command().toString();
             } catch (MalformedException e) {
                 return "no command";
             }

@@ -1,7 +1,7 @@
 package io.braid.broker.archive.point;
 
-import io.braid.controller.ErasureCodecs;
 import io.braid.image.Erasure;
+import io.braid.image.ImageCodecs;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.message.ByteReader;
@@ -61,7 +61,7 @@ public record ErasureLedger(ObjectStore store, String clusterId) {
     public static void write(ObjectStore store, String key, List<Erasure> erasures) throws StoreException {
         ByteWriter out = new ByteWriter();
         out.writeVarint(0);
-        out.writeList(erasures, ErasureCodecs.ERASURE::write);
+        out.writeList(erasures, ImageCodecs::writeErasure);
         out.writeInt32(Pack.crc(out.toByteArray(), out.size()));
         store.put(key, ObjectStore.Content.of(out.toByteArray()));
     }
@@ -75,6 +75,6 @@ public record ErasureLedger(ObjectStore store, String clusterId) {
                     "the erasure in object " + key
                             + " is corrupt or from a newer release; repair the object, or delete it and repeat the erasure after a restore");
         }
-        return new ByteReader(bytes, 1, length - 1).readList(ErasureCodecs.ERASURE::read);
+        return new ByteReader(bytes, 1, length - 1).readList(ImageCodecs::readErasure);
     }
 }

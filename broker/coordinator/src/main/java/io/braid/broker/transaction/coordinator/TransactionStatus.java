@@ -1,6 +1,6 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.controller.UnknownFormatException;
+import io.braid.protocol.message.UnknownFormatException;
 import java.util.Optional;
 
 /** The status of a transactional id's latest transaction. Names and codes are the same as in Kafka. */

@@ -48,8 +48,8 @@ import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.broker.operator.StorageRequest;
 import io.braid.controller.Command;
-import io.braid.controller.CommandCodec;
 import io.braid.controller.Proposal;
+import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicScope;
@@ -791,7 +791,7 @@ final class AccessRows {
         add(OperatorApis.UPLOAD_SHARDS, names -> new StorageRequest(OperatorApis.UPLOAD_SHARDS), cluster(ALTER));
         add(
                 OperatorApis.SUBMIT_COMMAND,
-                names -> new SubmitCommandRequest(CommandCodec.encode(
+                names -> new SubmitCommandRequest(ProposalCodec.encode(
                         new Proposal(new RequestId(new Uuid(1, 2), 0, 0), new Command.UnregisterBroker(77)))),
                 cluster(ALTER));
         add(

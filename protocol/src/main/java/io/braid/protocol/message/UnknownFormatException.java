@@ -1,6 +1,4 @@
-package io.braid.controller;
-
-import io.braid.protocol.message.MalformedException;
+package io.braid.protocol.message;
 
 /** Thrown for a type or version that a newer release wrote. This release must not continue. */
 public final class UnknownFormatException extends MalformedException {
