@@ -38,8 +38,11 @@ record ClassEmitter(Types types, Declaration type, JavaSource out) {
             }
         }
         new EncodingEmitter(types, type, out).emit();
-        String values =
-                JavaSource.join(types.allFields(type), field -> field.name() + "=\" + " + field.name() + " + \"");
+        // A local field can hold a client's request, with its secrets, or the entire metadata.
+        List<Field> sent = types.allFields(type).stream()
+                .filter(field -> !field.is(Modifier.LOCAL))
+                .toList();
+        String values = JavaSource.join(sent, field -> field.name() + "=\" + " + field.name() + " + \"");
         out.override("public String toString() {", "return getClass().getSimpleName() + \"(" + values + ")\";", "}");
     }
 

@@ -53,13 +53,14 @@ record CreatorEmitter(Types types, Declaration type, JavaSource out) {
         }
     }
 
-    /** Copies collections and checks the requirements. The cases of a union are stored, so they also reject null early. */
+    /** Copies collections and checks the requirements. Cases and local records also reject null. */
     private List<String> compactConstructor() {
         List<String> statements = new ArrayList<>();
         for (Field field : type.fields) {
             if (!types.stored(field).equals(field.name())) {
                 statements.add(field.name() + " = " + types.stored(field) + ";");
-            } else if (type.caseNumber.isPresent() && !types.of(field).isPrimitive()) {
+            } else if ((type.caseNumber.isPresent() || type.local)
+                    && !types.of(field).isPrimitive()) {
                 statements.add("Objects.requireNonNull(" + field.name() + ");");
             }
         }

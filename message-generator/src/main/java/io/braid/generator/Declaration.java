@@ -88,6 +88,9 @@ final class Declaration {
     /** Whether the Java type is hand-written, so that only its codec is generated. */
     boolean external;
 
+    /** Whether the record is never encoded, so that its fields can have any Java type. */
+    boolean local;
+
     boolean isAbstract;
     Optional<String> apiKey = Optional.empty();
     String base = "VendorMessage";

@@ -18,11 +18,11 @@ record Schema(
         return file.replace(SUFFIX, "Codecs");
     }
 
-    /** Returns all declarations other than messages, including nested ones. */
+    /** Returns all declarations other than messages and local records, including nested ones. */
     List<Declaration> fieldTypes() {
         return declarations.stream()
                 .flatMap(type -> Stream.concat(Stream.of(type), type.nested.stream()))
-                .filter(type -> type.kind != Declaration.Kind.MESSAGE)
+                .filter(type -> type.kind != Declaration.Kind.MESSAGE && !type.local)
                 .toList();
     }
 }

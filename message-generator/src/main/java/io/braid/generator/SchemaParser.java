@@ -10,6 +10,7 @@ import io.braid.generator.Declaration.Tagged;
 import io.braid.generator.Declaration.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +30,7 @@ final class SchemaParser {
     private static final String NAME = "(?<name>[A-Z][\\w.]*)";
     private static final String MESSAGE =
             "(?<abstract>abstract )?message " + NAME + "(?:\\((?<key>[\\w.]+)\\))?(?: extends (?<base>\\w+))?" + BODY;
-    private static final String RECORD = "(?<external>external )?record " + NAME
+    private static final String RECORD = "(?:(?<external>external )|(?<local>local ))?record " + NAME
             + "(?: as (?<java>\\S+))?(?: implements (?<interface>\\S+))?" + INITIAL + BODY;
     private static final String UNION = "(?<external>external )?union " + NAME + " \"(?<description>.+)\" \\{";
     private static final String CASE = "case (?<number>\\d+) " + NAME + BODY;
@@ -138,6 +139,7 @@ final class SchemaParser {
             type.initial = group("initial");
             type.javaType = group("java").orElse(type.name);
             type.implemented = group("interface");
+            type.local = group("local").isPresent();
         } else if (matches(UNION)) {
             type = create.apply(Kind.UNION);
             type.external = group("external").isPresent();
@@ -209,7 +211,7 @@ final class SchemaParser {
         }
         Version version = new Version(group("condition"), new ArrayList<>());
         type.versions.add(version);
-        body(() -> version.fields().add(field()));
+        body(() -> version.fields().add(field(type)));
     }
 
     private void implementation(Declaration type, String name, String code) {
@@ -234,7 +236,7 @@ final class SchemaParser {
         } else if (type.outer.isEmpty() && matches("(external|record|enum|custom) .*")) {
             type.nested.add(declaration(type.schema, Optional.of(type)));
         } else {
-            Field field = field();
+            Field field = field(type);
             type.fields.add(field);
             if (field.is(Modifier.TAGGED)) {
                 addTagged(type, new Tagged(line, field.name(), Optional.empty()));
@@ -242,13 +244,16 @@ final class SchemaParser {
         }
     }
 
-    private Field field() {
+    private Field field(Declaration owner) {
         if (!matches(FIELD)) {
             throw expected("a field, such as \"varint count\"");
         }
         Set<Modifier> modifiers = split("modifiers", " ").stream()
                 .map(word -> keyword(Modifier.class, word))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        if (owner.local) {
+            modifiers.add(Modifier.LOCAL);
+        }
         return new Field(line, modifiers, match.group("type"), match.group("name"), group("initial"));
     }
 

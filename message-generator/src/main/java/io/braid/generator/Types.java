@@ -99,7 +99,12 @@ final class Types {
                     resolve(map.group(1), user),
                     resolve(map.group(2), user));
         }
-        return WireType.BUILT_IN.containsKey(name) ? WireType.BUILT_IN.get(name) : declared(name, user);
+        if (WireType.BUILT_IN.containsKey(name)) {
+            return WireType.BUILT_IN.get(name);
+        }
+        return user.is(Declaration.Modifier.LOCAL) && find(name, user) == null
+                ? WireType.unsent(name, user.line())
+                : declared(name, user);
     }
 
     private WireType declared(String name, Field user) {
@@ -124,10 +129,14 @@ final class Types {
         };
     }
 
-    private Declaration declaration(String name, Field user) {
+    /** Returns null if no schema declares the type. */
+    private Declaration find(String name, Field user) {
         Declaration owner = owners.get(user);
-        Declaration type =
-                declarations.getOrDefault(owner.outer.orElse(owner).name + "." + name, declarations.get(name));
+        return declarations.getOrDefault(owner.outer.orElse(owner).name + "." + name, declarations.get(name));
+    }
+
+    private Declaration declaration(String name, Field user) {
+        Declaration type = find(name, user);
         if (type == null || type.kind == Kind.MESSAGE) {
             throw user.line().error("unknown type " + name + "; declare it as a record, enum or custom type");
         }

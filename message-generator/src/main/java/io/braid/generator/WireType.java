@@ -70,6 +70,14 @@ record WireType(
                 copy::formatted);
     }
 
+    /** Returns a plain Java type, which has neither an encoding nor an implicit default. */
+    static WireType unsent(String java, Line user) {
+        Supplier<String> missing = () -> {
+            throw user.error(java + " has no encoding or default value; declare the type, or add \"= VALUE\"");
+        };
+        return new WireType(java, missing, (out, value) -> missing.get(), in -> missing.get(), value -> value);
+    }
+
     String write(String value) {
         return writer.apply("out", value);
     }

@@ -36,6 +36,7 @@ class MessageGeneratorTest {
                 "union U \"u\" {;case 1 A {;run: x();};}|4: unknown method run",
                 "union U \"u\" {;case 1 A {;version 1 {;};};}|4: expected version 0",
                 "union U \"u\" {;case 1 A {;version 0 {;bool x;};};}|5: A has no field x",
+                "local record A {;Path x;static of();}|3: Path has no encoding or default value",
                 "api Apis.PING = 1|2: unknown catalog Apis",
                 "struct A {}|2: expected a message, record, union, enum or custom type"
             })

@@ -6,6 +6,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The metadata records of one command, which advance the image from version {@code before} to {@code version}.
@@ -33,14 +34,7 @@ public record RecordBatch(long before, long version, List<MetadataRecord> record
         out.writeVarlong(before);
         out.writeVarlong(version);
         out.writeList(records, MetadataCodecs::writeMetadataRecord);
-        if (origin == 0) {
-            out.writeNoTaggedFields();
-        } else {
-            out.writeVarint(1); // one tagged field
-            out.writeVarint(0);
-            out.writeVarint(Long.BYTES);
-            out.writeLong(origin);
-        }
+        out.writeExtension(Optional.of(origin).filter(known -> known != 0), ByteWriter::writeLong);
         return out.toByteArray();
     }
 
@@ -49,9 +43,8 @@ public record RecordBatch(long before, long version, List<MetadataRecord> record
         long before = in.readVarlong();
         long version = in.readVarlong();
         List<MetadataRecord> records = in.readList(MetadataCodecs::readMetadataRecord);
-        long[] origin = {0};
-        in.readTaggedFields(field -> origin[0] = field.readLong());
+        long origin = in.readExtension(ByteReader::readLong).orElse(0L);
         in.expectEnd();
-        return new RecordBatch(before, version, records, origin[0]);
+        return new RecordBatch(before, version, records, origin);
     }
 }

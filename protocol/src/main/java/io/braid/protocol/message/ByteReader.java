@@ -1,9 +1,12 @@
 package io.braid.protocol.message;
 
 import io.braid.protocol.HeapMeter;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Readable;
 
 /**
  * Reads the format of {@link ByteWriter}. The input is untrusted: a length or count that exceeds the remaining bytes
@@ -24,6 +28,7 @@ public final class ByteReader {
     private int position;
     private final int end;
     private HeapMeter meter = HeapMeter.NONE;
+    private Readable payloads; // null unless the message has a section after its fields
 
     public ByteReader(byte[] bytes) {
         this(bytes, 0, bytes.length);
@@ -39,6 +44,11 @@ public final class ByteReader {
     /** Charges lists and strings to the meter before they are allocated. */
     ByteReader meteredBy(HeapMeter heap) {
         meter = heap;
+        return this;
+    }
+
+    ByteReader followedBy(Readable rest) {
+        payloads = rest;
         return this;
     }
 
@@ -198,6 +208,18 @@ public final class ByteReader {
             }
             position += length;
         }
+    }
+
+    /** Returns the value of the tagged field with tag 0, and skips the others. */
+    public <T> Optional<T> readExtension(Function<ByteReader, T> readValue) {
+        Deque<T> values = new ArrayDeque<>(1);
+        readTaggedFields(field -> values.add(readValue.apply(field)));
+        return Optional.ofNullable(values.peekLast());
+    }
+
+    /** Reads a size, and returns that many of the bytes that follow the message's fields, without copying them. */
+    public ByteBuffer readPayload() {
+        return payloads.readByteBuffer(readVarint());
     }
 
     private int readLength() {

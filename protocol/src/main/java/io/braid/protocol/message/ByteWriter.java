@@ -174,6 +174,24 @@ public final class ByteWriter {
         writeVarint(0);
     }
 
+    /** Writes a list of tagged fields that has these bytes under tag 0, or an empty list if there are none. */
+    public void writeExtension(ByteWriter field) {
+        if (field.size() == 0) {
+            writeNoTaggedFields();
+        } else {
+            writeVarint(1); // one tagged field
+            writeVarint(0); // its tag
+            writeBytes(field.toByteArray());
+        }
+    }
+
+    /** Writes a list of tagged fields that has the value under tag 0, if it is present. */
+    public <T> void writeExtension(Optional<T> value, BiConsumer<ByteWriter, T> writeValue) {
+        ByteWriter field = new ByteWriter(Long.BYTES);
+        value.ifPresent(present -> writeValue.accept(field, present));
+        writeExtension(field);
+    }
+
     private void ensure(int more) {
         if (bytes.length - size < more) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(size, more)));

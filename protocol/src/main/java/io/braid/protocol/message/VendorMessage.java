@@ -74,23 +74,21 @@ public abstract class VendorMessage implements ApiMessage {
             encode(out);
             ByteWriter extension = new ByteWriter(Long.BYTES);
             encodeExtension(extension);
-            if (extension.size() == 0) {
-                out.writeNoTaggedFields();
-            } else {
-                out.writeVarint(1);
-                out.writeVarint(0);
-                out.writeVarint(extension.size());
-                out.writeRaw(extension.toByteArray());
-            }
+            out.writeExtension(extension);
             fields = out.toByteArray();
             cache.cacheSerializedValue(this, fields);
         }
         return fields;
     }
 
-    /** Decodes the output of {@link #fields}. */
-    protected final void readFields(byte[] fields) {
-        readFields(new ByteReader(fields));
+    /** Decodes an int32 length and the output of {@link #fields}. The fields can consume payloads from the remaining input. */
+    protected final void readSizedFields(Readable in) {
+        int length = in.readInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new MalformedException(
+                    "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
+        }
+        readFields(new ByteReader(in.readArray(length)).followedBy(in));
     }
 
     private void readFields(ByteReader in) {

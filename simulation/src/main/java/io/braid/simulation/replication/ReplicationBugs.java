@@ -1,6 +1,6 @@
 package io.braid.simulation.replication;
 
-import io.braid.broker.peer.ReplicaFetchResponse.ShardUpdate;
+import io.braid.broker.peer.ShardUpdate;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;

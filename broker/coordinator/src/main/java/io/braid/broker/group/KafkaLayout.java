@@ -90,19 +90,19 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         } else if (record instanceof OffsetSettled settled) {
             pendingKey(out, settled.groupId(), settled.producerId(), settled.topic(), settled.partition());
         } else if (record instanceof TopicStarted started) {
-            writeInt16(out, TOPIC_STARTED);
+            out.writeInt16(TOPIC_STARTED);
             out.writeString(started.groupId());
             out.writeUuid(started.topicId());
         } else if (record instanceof GroupStarted started) {
-            writeInt16(out, GROUP_STARTED);
+            out.writeInt16(GROUP_STARTED);
             out.writeString(started.groupId());
             out.writeString(started.scope());
         } else if (record instanceof ConsumerGroupRecord of) {
-            writeInt16(out, OWN_TYPES + of.type());
+            out.writeInt16((short) (OWN_TYPES + of.type()));
             out.writeString(of.groupId());
             of.writeKey(out);
         } else {
-            writeInt16(out, GROUP_METADATA);
+            out.writeInt16(GROUP_METADATA);
             writeString(out, record.groupId());
         }
         return out.toByteArray();
@@ -112,7 +112,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     public byte[] value(GroupRecord record) {
         ByteWriter out = new ByteWriter(64);
         if (record instanceof OffsetCommitted committed) {
-            writeInt16(out, VALUE_VERSION);
+            out.writeInt16(VALUE_VERSION);
             writeOffset(out, committed.topicId(), committed.offset());
         } else if (record instanceof OffsetPending pending) {
             out.writeByte(OWN_VALUE_VERSION);
@@ -127,7 +127,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
             out.writeVarlong(started.version());
             out.writeBoolean(started.copied());
         } else if (record instanceof ClassicGroupChanged changed) {
-            writeInt16(out, VALUE_VERSION);
+            out.writeInt16(VALUE_VERSION);
             writeGroup(out, changed);
         } else if (record instanceof ConsumerGroupRecord of && !of.isTombstone()) {
             out.writeByte(OWN_VALUE_VERSION);
@@ -139,14 +139,14 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     }
 
     private static void offsetKey(ByteWriter out, String groupId, String topic, int partition) {
-        writeInt16(out, OFFSET_COMMIT);
+        out.writeInt16(OFFSET_COMMIT);
         writeString(out, groupId);
         writeString(out, topic);
-        writeInt32(out, partition);
+        out.writeInt32(partition);
     }
 
     private static void pendingKey(ByteWriter out, String groupId, long producerId, String topic, int partition) {
-        writeInt16(out, OFFSET_PENDING);
+        out.writeInt16(OFFSET_PENDING);
         out.writeString(groupId);
         out.writeLong(producerId);
         out.writeString(topic);
@@ -155,7 +155,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
 
     private static void writeOffset(ByteWriter out, Uuid topicId, CommittedOffset offset) {
         out.writeLong(offset.offset());
-        writeInt32(out, offset.leaderEpoch());
+        out.writeInt32(offset.leaderEpoch());
         writeString(out, offset.metadata());
         out.writeLong(offset.commitMs());
         boolean expires = offset.expireMs() != CommittedOffset.NO_EXPIRY;
@@ -172,21 +172,21 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
 
     private static void writeGroup(ByteWriter out, ClassicGroupChanged group) {
         writeString(out, group.protocolType());
-        writeInt32(out, group.generation());
+        out.writeInt32(group.generation());
         writeNullable(out, group.protocol());
         writeNullable(out, group.leader());
         out.writeLong(group.changedMs());
-        writeInt32(out, group.members().size());
+        out.writeInt32(group.members().size());
         for (ClassicGroupChanged.Member member : group.members()) {
             writeString(out, member.memberId());
             writeNullable(out, member.instanceId());
             writeString(out, member.clientId());
             writeString(out, member.clientHost());
-            writeInt32(out, member.rebalanceTimeoutMs());
-            writeInt32(out, member.sessionTimeoutMs());
-            writeInt32(out, member.metadata().length);
+            out.writeInt32(member.rebalanceTimeoutMs());
+            out.writeInt32(member.sessionTimeoutMs());
+            out.writeInt32(member.metadata().length);
             out.writeRaw(member.metadata());
-            writeInt32(out, member.assignment().length);
+            out.writeInt32(member.assignment().length);
             out.writeRaw(member.assignment());
         }
         out.writeNoTaggedFields();
@@ -198,7 +198,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     public GroupRecord read(byte[] key, byte[] value) {
         ByteReader keyIn = new ByteReader(key);
         ByteReader valueIn = value == null ? null : new ByteReader(value);
-        short type = readInt16(keyIn);
+        short type = keyIn.readInt16();
         GroupRecord record =
                 switch (type) {
                     case OFFSET_COMMIT -> readOffset(keyIn, valueIn);
@@ -219,7 +219,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     static GroupRecord readIfOffset(byte[] key, byte[] value) {
         ByteReader keyIn = new ByteReader(key);
         ByteReader valueIn = value == null ? null : new ByteReader(value);
-        return switch (readInt16(keyIn)) {
+        return switch (keyIn.readInt16()) {
             case OFFSET_COMMIT -> readOffset(keyIn, valueIn);
             case OFFSET_PENDING -> readPending(keyIn, valueIn);
             default -> null;
@@ -239,11 +239,11 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static GroupRecord readOffset(ByteReader key, ByteReader value) {
         String groupId = readString(key);
         String topic = readString(key);
-        int partition = readInt32(key);
+        int partition = key.readInt32();
         if (value == null) {
             return new OffsetRemoved(groupId, topic, Uuid.ZERO_UUID, partition);
         }
-        expectVersion(OFFSET_COMMIT, readInt16(value), VALUE_VERSION);
+        expectVersion(OFFSET_COMMIT, value.readInt16(), VALUE_VERSION);
         OffsetValue read = readOffset(value);
         return new OffsetCommitted(groupId, topic, read.topicId(), partition, read.offset());
     }
@@ -284,7 +284,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
 
     private static OffsetValue readOffset(ByteReader value) {
         long offset = value.readLong();
-        int leaderEpoch = readInt32(value);
+        int leaderEpoch = value.readInt32();
         String metadata = readString(value);
         long commitMs = value.readLong();
         Uuid topicId = Uuid.ZERO_UUID;
@@ -305,23 +305,23 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         if (in == null) {
             return new ClassicGroupRemoved(groupId);
         }
-        expectVersion(GROUP_METADATA, readInt16(in), VALUE_VERSION);
+        expectVersion(GROUP_METADATA, in.readInt16(), VALUE_VERSION);
         String protocolType = readString(in);
-        int generation = readInt32(in);
+        int generation = in.readInt32();
         String protocol = readString(in);
         String leader = readString(in);
         long changedMs = in.readLong();
         List<ClassicGroupChanged.Member> members = new ArrayList<>();
-        for (int left = readInt32(in); left > 0; left--) {
+        for (int left = in.readInt32(); left > 0; left--) {
             members.add(new ClassicGroupChanged.Member(
                     readString(in),
                     readString(in),
                     readString(in),
                     readString(in),
-                    readInt32(in),
-                    readInt32(in),
-                    in.readRaw(readInt32(in)),
-                    in.readRaw(readInt32(in))));
+                    in.readInt32(),
+                    in.readInt32(),
+                    in.readRaw(in.readInt32()),
+                    in.readRaw(in.readInt32())));
         }
         in.skipTaggedFields();
         return new ClassicGroupChanged(groupId, generation, protocolType, protocol, leader, changedMs, members);
@@ -333,46 +333,28 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         }
     }
 
-    // ---- Kafka's big-endian primitives
-
-    private static void writeInt16(ByteWriter out, int value) {
-        out.writeByte(value >>> 8);
-        out.writeByte(value);
-    }
-
-    private static void writeInt32(ByteWriter out, int value) {
-        writeInt16(out, value >>> 16);
-        writeInt16(out, value);
-    }
+    // ---- Kafka's strings
 
     private static void writeString(ByteWriter out, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > Short.MAX_VALUE) {
             throw new IllegalArgumentException("a string of " + bytes.length + " bytes is too long for a group record");
         }
-        writeInt16(out, bytes.length);
+        out.writeInt16((short) bytes.length);
         out.writeRaw(bytes);
     }
 
     /** Writes "" as a null string, which is how Kafka represents an absent value. */
     private static void writeNullable(ByteWriter out, String value) {
         if (value.isEmpty()) {
-            writeInt16(out, -1);
+            out.writeInt16((short) -1);
         } else {
             writeString(out, value);
         }
     }
 
-    private static short readInt16(ByteReader in) {
-        return (short) (in.readByte() << 8 | (in.readByte() & 0xFF));
-    }
-
-    private static int readInt32(ByteReader in) {
-        return readInt16(in) << 16 | (readInt16(in) & 0xFFFF);
-    }
-
     private static String readString(ByteReader in) {
-        short length = readInt16(in);
+        short length = in.readInt16();
         if (length < -1) {
             throw new MalformedException("length " + length);
         }

@@ -29,7 +29,7 @@ abstract class EnclosingMessage extends VendorMessage {
     abstract Optional<ApiMessage> enclosed();
 
     /** Returns the version of the wrapped message. */
-    abstract short enclosedVersion();
+    abstract short version();
 
     /** Creates the empty message that the decoded fields describe, which {@link #enclosed} returns from then on. */
     abstract Optional<ApiMessage> begin();
@@ -73,25 +73,20 @@ abstract class EnclosingMessage extends VendorMessage {
     public final void addSize(MessageSizeAccumulator size, ObjectSerializationCache cache, short version) {
         size.addBytes(Integer.BYTES);
         super.addSize(size, cache, version);
-        enclosed().ifPresent(message -> message.addSize(size, cache, enclosedVersion()));
+        enclosed().ifPresent(message -> message.addSize(size, cache, version()));
     }
 
     @Override
     public final void write(Writable out, ObjectSerializationCache cache, short version) {
         out.writeInt(fields(cache).length);
         super.write(out, cache, version);
-        enclosed().ifPresent(message -> message.write(out, cache, enclosedVersion()));
+        enclosed().ifPresent(message -> message.write(out, cache, version()));
     }
 
     @Override
     public final void read(Readable in, short version) {
-        int length = in.readInt();
-        if (length < 0 || length > in.remaining()) {
-            throw new MalformedException(
-                    "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
-        }
-        readFields(in.readArray(length));
-        begin().ifPresent(message -> message.read(in, enclosedVersion()));
+        readSizedFields(in);
+        begin().ifPresent(message -> message.read(in, version()));
         if (in.remaining() != 0) {
             throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");
         }

@@ -13,6 +13,7 @@ import org.apache.kafka.common.protocol.Writable;
 
 /** A message with zero-copy payloads. The format is the length of the fields, the fields, and then the payloads. */
 public abstract class ReplicationMessage extends VendorMessage {
+
     /** The payload bytes, set only while the fields are decoded. */
     private Readable payloadBytes;
 
@@ -30,9 +31,8 @@ public abstract class ReplicationMessage extends VendorMessage {
         return payloadBytes.readByteBuffer(size);
     }
 
-    /** Like {@link #readPayloadBuffer}, but returns records. */
-    final FetchedRecords readPayload(int size) {
-        ByteBuffer bytes = readPayloadBuffer(size);
+    /** Wraps the bytes of a payload without copying them. */
+    static FetchedRecords wrap(ByteBuffer bytes) {
         return bytes.hasRemaining()
                 ? FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.wrappedBuffer(bytes))))
                 : FetchedRecords.EMPTY;
@@ -58,14 +58,8 @@ public abstract class ReplicationMessage extends VendorMessage {
 
     @Override
     public final void read(Readable in, short version) {
-        int length = in.readInt();
-        if (length < 0 || length > in.remaining()) {
-            throw new MalformedException(
-                    "invalid field length " + length + " with " + in.remaining() + " bytes remaining");
-        }
-        byte[] fields = in.readArray(length);
         payloadBytes = in;
-        readFields(fields);
+        readSizedFields(in);
         payloadBytes = null;
         if (in.remaining() != 0) {
             throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.peer.ReplicaFetchRequest.Follower;
 import io.braid.broker.peer.ReplicaFetchRequest.Position;
-import io.braid.broker.peer.ReplicaFetchResponse.ShardUpdate;
 import io.braid.log.copy.SnapshotFile;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.table.EpochEndLsn;

@@ -151,15 +151,10 @@ public record ShardBackup(
             out.writeLong(name.id());
         });
         out.writeVarlong(shard.archivedBytes);
-        out.writeVarint(shard.end.isPresent() ? 1 : 0);
-        shard.end.ifPresent(end -> {
-            ByteWriter field = new ByteWriter();
+        out.writeExtension(shard.end, (field, end) -> {
             field.writeVarlong(end.lsn());
             field.writeSigned(end.epoch());
             field.writeSigned(end.lostLsn());
-            out.writeVarint(0);
-            out.writeVarint(field.size());
-            out.writeRaw(field.toByteArray());
         });
     }
 
@@ -169,13 +164,7 @@ public record ShardBackup(
                 Pack.read(in),
                 in.readBoolean() ? Optional.of(new ObjectName(in.readVarint(), in.readLong())) : Optional.empty(),
                 in.readVarlong(),
-                readEnd(in));
-    }
-
-    private static Optional<LogHistory.End> readEnd(ByteReader in) {
-        LogHistory.End[] end = {null};
-        in.readTaggedFields(
-                field -> end[0] = new LogHistory.End(field.readVarlong(), field.readSignedInt(), field.readSigned()));
-        return Optional.ofNullable(end[0]);
+                in.readExtension(
+                        field -> new LogHistory.End(field.readVarlong(), field.readSignedInt(), field.readSigned())));
     }
 }

@@ -1,15 +1,11 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.group.ClassicMember;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.MemberSubscription.Classic;
 import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
-import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.UnknownFormatException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,11 +20,7 @@ import java.util.Optional;
  * <pre>
  * Type  Record           Rest of the key     Value
  * 16    EpochChanged                         group epoch varint, metadata hash long, change time ms long
- * 17    Subscribed       member id           instance id string ("" if dynamic), rack string, client id string, client
- *                                              host string, rebalance timeout ms varint, sorted list of topic strings,
- *                                              regular expression string, assignor string, classic bool; if classic:
- *                                              session timeout ms varint, list of (assignor string, subscription
- *                                              bytes)
+ * 17    Subscribed       member id           MemberSubscription of Consumer.schema
  * 18    Reconciled       member id           member epoch signed (-2 for a static member that will return), previous
  *                                              epoch signed, state byte (0 stable, 1 must revoke, 2 waiting for
  *                                              others), assigned partition set, partition set to revoke. Tag 0 lists
@@ -48,7 +40,6 @@ import java.util.Optional;
  * epoch 1. The metadata hash sums the ids and partition counts of the subscribed topics, and is only compared for
  * equality.
  */
-@SuppressWarnings("EnumOrdinal") // the ordinals of the states are part of the format
 public sealed interface ConsumerRecord extends ConsumerGroupRecord {
 
     byte EPOCH = FIRST_TYPE;
@@ -85,14 +76,14 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         ConsumerRecord record =
                 switch (type) {
                     case EPOCH -> new EpochChanged(groupId, value.readVarint(), value.readLong(), value.readLong());
-                    case SUBSCRIPTION -> new Subscribed(groupId, subject, readSubscription(value));
+                    case SUBSCRIPTION -> new Subscribed(groupId, subject, ConsumerCodecs.readMemberSubscription(value));
                     case ASSIGNMENT ->
                         new Reconciled(
                                 groupId,
                                 subject,
                                 value.readSignedInt(),
                                 value.readSignedInt(),
-                                readState(value),
+                                ConsumerCodecs.readMemberState(value),
                                 PartitionSetCodec.read(value),
                                 PartitionSetCodec.read(value));
                     case TARGET -> new Targeted(groupId, subject, PartitionSetCodec.read(value));
@@ -100,38 +91,11 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
                     default -> new RegexResolved(groupId, subject, value.readList(ByteReader::readString));
                 };
         if (record instanceof Reconciled reconciled) {
-            List<Reconciled.Gain> history = new ArrayList<>();
-            value.readTaggedFields(field -> history.addAll(
-                    field.readList(in -> new Reconciled.Gain(in.readVarint(), PartitionSetCodec.read(in)))));
-            return reconciled.with(history);
+            return reconciled.with(value.readExtension(field -> field.readList(ConsumerCodecs::readGain))
+                    .orElse(List.of()));
         }
         value.skipTaggedFields();
         return record;
-    }
-
-    private static MemberState readState(ByteReader in) {
-        int state = in.readByte();
-        if (state < 0 || state >= MemberState.values().length) {
-            throw new MalformedException("unknown member state " + state);
-        }
-        return MemberState.values()[state];
-    }
-
-    private static MemberSubscription readSubscription(ByteReader in) {
-        return new MemberSubscription(
-                in.readString(),
-                in.readString(),
-                in.readString(),
-                in.readString(),
-                in.readVarint(),
-                in.readList(ByteReader::readString),
-                in.readString(),
-                in.readString(),
-                in.readBoolean()
-                        ? Optional.of(new Classic(
-                                in.readVarint(),
-                                in.readList(r -> new ClassicMember.Protocol(r.readString(), r.readBytes()))))
-                        : Optional.empty());
     }
 
     /**
@@ -169,22 +133,7 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
 
         @Override
         public void writeValue(ByteWriter out) {
-            out.writeString(subscription.instanceId());
-            out.writeString(subscription.rackId());
-            out.writeString(subscription.clientId());
-            out.writeString(subscription.clientHost());
-            out.writeVarint(subscription.rebalanceTimeoutMs());
-            out.writeList(subscription.topics(), ByteWriter::writeString);
-            out.writeString(subscription.regex());
-            out.writeString(subscription.assignor());
-            out.writeBoolean(subscription.classic().isPresent());
-            subscription.classic().ifPresent(classic -> {
-                out.writeVarint(classic.sessionTimeoutMs());
-                out.writeList(classic.protocols(), (w, p) -> {
-                    w.writeString(p.name());
-                    w.writeBytes(p.metadata());
-                });
-            });
+            ConsumerCodecs.writeMemberSubscription(out, subscription);
             out.writeNoTaggedFields();
         }
     }
@@ -243,21 +192,12 @@ public sealed interface ConsumerRecord extends ConsumerGroupRecord {
         public void writeValue(ByteWriter out) {
             out.writeSigned(epoch);
             out.writeSigned(previousEpoch);
-            out.writeByte(state.ordinal());
+            ConsumerCodecs.writeMemberState(out, state);
             PartitionSetCodec.write(out, assigned);
             PartitionSetCodec.write(out, pendingRevocation);
-            if (history.isEmpty()) {
-                out.writeNoTaggedFields();
-                return;
-            }
-            ByteWriter field = new ByteWriter();
-            field.writeList(history, (to, gain) -> {
-                to.writeVarint(gain.epoch());
-                PartitionSetCodec.write(to, gain.partitions());
-            });
-            out.writeVarint(1); // one tagged field
-            out.writeVarint(0); // its tag
-            out.writeBytes(field.toByteArray());
+            out.writeExtension(
+                    Optional.of(history).filter(gains -> !gains.isEmpty()),
+                    (field, gains) -> field.writeList(gains, ConsumerCodecs::writeGain));
         }
     }
 

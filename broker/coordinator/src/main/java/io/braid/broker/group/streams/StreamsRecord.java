@@ -2,12 +2,9 @@ package io.braid.broker.group.streams;
 
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.consumer.ConsumerRecord;
-import io.braid.broker.group.streams.StreamsTopology.InternalTopic;
-import io.braid.broker.group.streams.StreamsTopology.Subtopology;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.UnknownFormatException;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.GroupType;
 
@@ -20,16 +17,9 @@ import org.apache.kafka.common.GroupType;
  * <pre>
  * Type   Record           Rest of the key     Value
  * 32-36  Shared           As for types 16-20  As for types 16-20. A subscription has no topics
- * 37     TopologyChanged                      topology epoch varint, list of subtopologies in id order (id string,
- *                                               list of source topics, list of internal repartition source topics,
- *                                               list of repartition sink topics, list of internal changelog topics,
- *                                               list of copartition groups as lists of topics)
- * 38     InstanceChanged  member id           process id string, endpoint bool (if true: host string, port varint),
- *                                               list of client tags (key string, value string)
+ * 37     TopologyChanged                      StreamsTopology of Streams.schema
+ * 38     InstanceChanged  member id           StreamsInstance of Streams.schema
  * </pre>
- *
- * <p>A topic is a string. An internal topic is a name string, a partition count varint (0 if derived), a replication
- * factor signed, and a list of configs (key string, value string).
  *
  * <p>Partition sets hold tasks here. In place of a topic id, the high 64 bits are 0 for active or 1 for standby tasks,
  * and the low 64 bits are the subtopology's position in the topology.
@@ -56,21 +46,13 @@ sealed interface StreamsRecord extends ConsumerGroupRecord {
         Optional<ByteReader> present = Optional.ofNullable(value);
         StreamsRecord record =
                 switch (type) {
-                    case TOPOLOGY -> new TopologyChanged(groupId, present.map(TopologyChanged::read));
-                    case INSTANCE -> new InstanceChanged(groupId, key.readString(), present.map(InstanceChanged::read));
+                    case TOPOLOGY -> new TopologyChanged(groupId, present.map(StreamsCodecs::readStreamsTopology));
+                    case INSTANCE ->
+                        new InstanceChanged(groupId, key.readString(), present.map(StreamsCodecs::readStreamsInstance));
                     default -> throw new UnknownFormatException("group record", type, 0);
                 };
         present.ifPresent(ByteReader::skipTaggedFields);
         return record;
-    }
-
-    private static void writePair(ByteWriter out, Map.Entry<String, String> pair) {
-        out.writeString(pair.getKey());
-        out.writeString(pair.getValue());
-    }
-
-    private static Map.Entry<String, String> readPair(ByteReader in) {
-        return Map.entry(in.readString(), in.readString());
     }
 
     /** A change to the epochs, members or assignments, with the key and value that it has in a consumer group. */
@@ -118,44 +100,8 @@ sealed interface StreamsRecord extends ConsumerGroupRecord {
 
         @Override
         public void writeValue(ByteWriter out) {
-            out.writeVarint(topology.orElseThrow().epoch());
-            out.writeList(topology.orElseThrow().subtopologies(), TopologyChanged::writeSubtopology);
+            StreamsCodecs.writeStreamsTopology(out, topology.orElseThrow());
             out.writeNoTaggedFields();
-        }
-
-        private static void writeSubtopology(ByteWriter out, Subtopology subtopology) {
-            out.writeString(subtopology.id());
-            out.writeList(subtopology.sourceTopics(), ByteWriter::writeString);
-            out.writeList(subtopology.repartitionSources(), TopologyChanged::writeTopic);
-            out.writeList(subtopology.repartitionSinks(), ByteWriter::writeString);
-            out.writeList(subtopology.changelogs(), TopologyChanged::writeTopic);
-            out.writeList(subtopology.copartitionGroups(), (to, group) -> to.writeList(group, ByteWriter::writeString));
-        }
-
-        private static void writeTopic(ByteWriter out, InternalTopic topic) {
-            out.writeString(topic.name());
-            out.writeVarint(topic.partitions());
-            out.writeSigned(topic.replicationFactor());
-            out.writeList(topic.configs(), StreamsRecord::writePair);
-        }
-
-        private static StreamsTopology read(ByteReader in) {
-            return new StreamsTopology(in.readVarint(), in.readList(TopologyChanged::readSubtopology));
-        }
-
-        private static Subtopology readSubtopology(ByteReader in) {
-            return new Subtopology(
-                    in.readString(),
-                    in.readList(ByteReader::readString),
-                    in.readList(TopologyChanged::readTopic),
-                    in.readList(ByteReader::readString),
-                    in.readList(TopologyChanged::readTopic),
-                    in.readList(from -> from.readList(ByteReader::readString)));
-        }
-
-        private static InternalTopic readTopic(ByteReader in) {
-            return new InternalTopic(
-                    in.readString(), in.readVarint(), in.readSignedInt(), in.readList(StreamsRecord::readPair));
         }
     }
 
@@ -179,24 +125,8 @@ sealed interface StreamsRecord extends ConsumerGroupRecord {
 
         @Override
         public void writeValue(ByteWriter out) {
-            StreamsInstance value = instance.orElseThrow();
-            out.writeString(value.processId());
-            out.writeBoolean(value.endpoint().isPresent());
-            value.endpoint().ifPresent(endpoint -> {
-                out.writeString(endpoint.host());
-                out.writeVarint(endpoint.port());
-            });
-            out.writeList(value.tags(), StreamsRecord::writePair);
+            StreamsCodecs.writeStreamsInstance(out, instance.orElseThrow());
             out.writeNoTaggedFields();
-        }
-
-        private static StreamsInstance read(ByteReader in) {
-            return new StreamsInstance(
-                    in.readString(),
-                    in.readBoolean()
-                            ? Optional.of(new StreamsInstance.Endpoint(in.readString(), in.readVarint()))
-                            : Optional.empty(),
-                    in.readList(StreamsRecord::readPair));
         }
     }
 }

@@ -2,12 +2,10 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.RecordFormat;
 import io.braid.broker.coordinator.RecordLayout;
-import io.braid.broker.transaction.TransactionEnd;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.UnknownFormatException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,8 +29,7 @@ import java.util.Optional;
  * 1000  Participating shards: a count, then ascending delta-encoded ids, all varints
  * 1001  Participating partitions of __consumer_offsets, encoded likewise
  * 1002  The previous producer epoch (int16), while a retry or a timed-out producer may still use it
- * 1003  Deferred markers (level 9): a varint count, then for each a shard id varint, producer id int64, producer epoch
- *         int16, commit bool and stamp int64. UnavailableShardTest pins the bytes
+ * 1003  Deferred markers (level 9): a list of DeferredMarker, as in Marker.schema. UnavailableShardTest pins the bytes
  * </pre>
  */
 final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, RecordLayout<TransactionRecord> {
@@ -61,8 +58,8 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     public byte[] key(TransactionRecord record) {
         byte[] id = record.transactionalId().getBytes(StandardCharsets.UTF_8);
         ByteWriter out = new ByteWriter(4 + id.length);
-        int16(out, KEY_VERSION);
-        int16(out, id.length);
+        out.writeInt16(KEY_VERSION);
+        out.writeInt16((short) id.length);
         out.writeRaw(id);
         return out.toByteArray();
     }
@@ -74,10 +71,10 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         }
         TransactionState state = record.state().get();
         ByteWriter out = new ByteWriter(64);
-        int16(out, VALUE_VERSION);
+        out.writeInt16(VALUE_VERSION);
         out.writeLong(state.producerId());
-        int16(out, state.producerEpoch());
-        int32(out, state.timeoutMs());
+        out.writeInt16(state.producerEpoch());
+        out.writeInt32(state.timeoutMs());
         out.writeByte(state.status().id());
         out.writeVarint(0); // a null partition list
         out.writeLong(state.updatedMs());
@@ -110,13 +107,13 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         return 1;
     }
 
-    private static int shortTag(ByteWriter out, int tag, int value, int none) {
+    private static int shortTag(ByteWriter out, int tag, short value, int none) {
         if (value == none) {
             return 0;
         }
         out.writeVarint(tag);
         out.writeVarint(Short.BYTES);
-        int16(out, value);
+        out.writeInt16(value);
         return 1;
     }
 
@@ -133,8 +130,7 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
             before = id;
         }
         out.writeVarint(tag);
-        out.writeVarint(list.size());
-        out.writeRaw(list.toByteArray());
+        out.writeBytes(list.toByteArray());
         return 1;
     }
 
@@ -143,17 +139,9 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
             return 0;
         }
         ByteWriter list = new ByteWriter(24 * markers.size());
-        list.writeVarint(markers.size());
-        for (DeferredMarker marker : markers) {
-            list.writeVarint(marker.shardId());
-            list.writeLong(marker.end().producerId());
-            int16(list, marker.end().producerEpoch());
-            list.writeBoolean(marker.end().commit());
-            list.writeLong(marker.end().stamp());
-        }
+        list.writeList(markers, MarkerCodecs::writeDeferredMarker);
         out.writeVarint(DEFERRED_MARKERS);
-        out.writeVarint(list.size());
-        out.writeRaw(list.toByteArray());
+        out.writeBytes(list.toByteArray());
         return 1;
     }
 
@@ -162,14 +150,14 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     @Override
     public TransactionRecord read(byte[] key, byte[] value) {
         ByteReader keyIn = new ByteReader(key);
-        expect(int16(keyIn), KEY_VERSION);
-        String id = new String(keyIn.readRaw(int16(keyIn)), StandardCharsets.UTF_8);
+        expect(keyIn.readInt16(), KEY_VERSION);
+        String id = new String(keyIn.readRaw(keyIn.readInt16()), StandardCharsets.UTF_8);
         keyIn.expectEnd();
         if (value == null) {
             return new TransactionRecord(id, Optional.empty());
         }
         ByteReader in = new ByteReader(value);
-        expect(int16(in), VALUE_VERSION);
+        expect(in.readInt16(), VALUE_VERSION);
         TransactionState state = readState(in);
         in.expectEnd();
         return new TransactionRecord(id, Optional.of(state));
@@ -177,8 +165,8 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
 
     private static TransactionState readState(ByteReader in) {
         long producerId = in.readLong();
-        short epoch = int16(in);
-        int timeoutMs = int16(in) << 16 | (int16(in) & 0xFFFF);
+        short epoch = in.readInt16();
+        int timeoutMs = in.readInt32();
         TransactionStatus status = TransactionStatus.of(in.readByte());
         expect((short) in.readVarint(), (short) 0);
         long updatedMs = in.readLong();
@@ -196,11 +184,11 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
             switch (tag) {
                 case PREVIOUS_PRODUCER -> previous = field.readLong();
                 case NEXT_PRODUCER -> next = field.readLong();
-                case CLIENT_VERSION -> version = int16(field);
+                case CLIENT_VERSION -> version = field.readInt16();
                 case SHARDS -> shards = ids(field);
                 case OFFSETS -> offsets = ids(field);
-                case LAST_EPOCH -> lastEpoch = int16(field);
-                case DEFERRED_MARKERS -> deferred = deferred(field);
+                case LAST_EPOCH -> lastEpoch = field.readInt16();
+                case DEFERRED_MARKERS -> deferred = field.readList(MarkerCodecs::readDeferredMarker);
                 default -> {} // a tag from a newer version
             }
         }
@@ -217,15 +205,6 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
                 startedMs,
                 version >= EPOCH_BUMP_VERSION,
                 deferred);
-    }
-
-    private static List<DeferredMarker> deferred(ByteReader in) {
-        List<DeferredMarker> markers = new ArrayList<>();
-        for (int left = in.readVarint(); left > 0; left--) {
-            markers.add(new DeferredMarker(
-                    in.readVarint(), new TransactionEnd(in.readLong(), int16(in), in.readBoolean(), in.readLong())));
-        }
-        return markers;
     }
 
     private static int[] ids(ByteReader in) {
@@ -246,21 +225,5 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         if (version != known) {
             throw new UnknownFormatException("transaction record", version, known);
         }
-    }
-
-    // ---- Kafka's big-endian primitives
-
-    private static void int16(ByteWriter out, int value) {
-        out.writeByte(value >>> 8);
-        out.writeByte(value);
-    }
-
-    private static void int32(ByteWriter out, int value) {
-        int16(out, value >>> 16);
-        int16(out, value);
-    }
-
-    private static short int16(ByteReader in) {
-        return (short) (in.readByte() << 8 | (in.readByte() & 0xFF));
     }
 }
