@@ -18,12 +18,7 @@ final class BrokerLines {
     BrokerLines(OperatorClient client, ShardView view) throws InterruptedException {
         this.view = view;
         List<Integer> silent = view.silentBrokers();
-        unreachable = silent.isEmpty()
-                        || client.quorum()
-                                .filter(quorum -> quorum.leaderId() >= 0)
-                                .isPresent()
-                ? List.of()
-                : silent;
+        unreachable = silent.isEmpty() || client.quorum().leader() >= 0 ? List.of() : silent;
     }
 
     Map<String, Object> of(BrokerImage broker) {

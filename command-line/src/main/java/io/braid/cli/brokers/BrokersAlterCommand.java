@@ -3,10 +3,10 @@ package io.braid.cli.brokers;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.NearestName;
 import io.braid.broker.config.NodeKeys;
-import io.braid.cli.catalog.TopicEffects;
+import io.braid.broker.operations.ConfigChanges;
+import io.braid.cli.catalog.ConfigEditor;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
@@ -68,11 +68,8 @@ final class BrokersAlterCommand extends ClientCommand {
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
         SortedMap<Integer, Config> running = BrokerSettings.of(admin, id);
         checkKeys(running.values());
-        if (!dryRun.isSet()) {
-            confirmation.requireIfDestructive(
-                    console, () -> new TopicEffects(options).ofSettings(admin, BrokerSettings.resource(id), changes));
-        }
-        changes.apply(admin, BrokerSettings.resource(id), dryRun.isSet());
+        new ConfigEditor(admin, BrokerSettings.resource(id), changes)
+                .confirmAndApply(console, options, confirmation, dryRun.isSet());
         configs.keySet().forEach(key -> warnIfIneffective(key, running));
         print(
                 Fields.of("broker", id.orElse(null)).with("outcome", dryRun.outcome("altered")),

@@ -1,6 +1,7 @@
 package io.braid.cli.catalog;
 
 import io.braid.broker.config.RuleName;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.Progress;
@@ -59,8 +60,7 @@ final class AdminTopicCatalog implements TopicCatalog {
     public void summarize(String prefix, Consumer<Summary> each) {
         List<Listing> all = new ArrayList<>();
         list(prefix, all::add);
-        for (int from = 0; from < all.size(); from += SUMMARIES_PER_REQUEST) {
-            List<Listing> some = all.subList(from, Math.min(all.size(), from + SUMMARIES_PER_REQUEST));
+        for (List<Listing> some : Chunks.of(all, SUMMARIES_PER_REQUEST)) {
             var described = admin.describeTopics(
                             some.stream().map(Listing::name).toList())
                     .topicNameValues();
@@ -122,8 +122,7 @@ final class AdminTopicCatalog implements TopicCatalog {
             }
         });
         long deleted = 0;
-        for (int from = 0; from < names.size(); from += DELETE_BATCH_SIZE) {
-            List<String> some = names.subList(from, Math.min(names.size(), from + DELETE_BATCH_SIZE));
+        for (List<String> some : Chunks.of(names, DELETE_BATCH_SIZE)) {
             for (Map.Entry<String, KafkaFuture<Void>> outcome :
                     admin.deleteTopics(some).topicNameValues().entrySet()) {
                 try {

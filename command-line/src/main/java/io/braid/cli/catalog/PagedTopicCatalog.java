@@ -3,6 +3,7 @@ package io.braid.cli.catalog;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.operations.ConfigQuery;
 import io.braid.broker.operations.TopicSums;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
@@ -120,8 +121,7 @@ final class PagedTopicCatalog implements TopicCatalog {
             return;
         }
         List<String> sorted = List.copyOf(new TreeSet<>(names));
-        for (int from = 0; from < sorted.size(); from += NAMES_PER_REQUEST) {
-            List<String> some = sorted.subList(from, Math.min(sorted.size(), from + NAMES_PER_REQUEST));
+        for (List<String> some : Chunks.of(sorted, NAMES_PER_REQUEST)) {
             new Walk(some, "", allSettings, visitor).run();
         }
     }

@@ -6,7 +6,6 @@ import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.broker.operations.Estimate;
 import io.braid.broker.operations.RetentionChange;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
 import io.braid.image.TopicScope;
@@ -21,7 +20,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Estimates how many records a command would delete. Methods block. */
@@ -31,13 +29,9 @@ public record TopicEffects(ClientOptions options) {
     /** Each sampled topic costs one request for its partition count. */
     private static final int SAMPLED_TOPICS = 500;
 
-    /** Estimates a change to a topic, a rule or brokers. Throws the broker's error if the change is invalid. */
-    public Estimate ofSettings(Admin admin, ConfigResource resource, ConfigChanges changes) {
-        RetentionChange change = new RetentionChange(resource, changes.set(), changes.deleted());
-        if (!change.affectsRecords()) {
-            return Estimate.NONE;
-        }
-        changes.apply(admin, resource, true);
+    /** Estimates a valid change to a topic, a rule or brokers. */
+    Estimate ofSettings(RetentionChange change) {
+        ConfigResource resource = change.resource();
         Optional<String> prefix =
                 resource.type() == ConfigResource.Type.BROKER ? Optional.of("") : RuleName.prefix(resource);
         return estimate(

@@ -1,6 +1,7 @@
 package io.braid.cli.groups;
 
 import io.braid.broker.group.consumer.Membership;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
@@ -143,11 +144,9 @@ final class AdminGroupCatalog implements GroupCatalog {
     @Override
     public void committed(String group, Consumer<Map<TopicPartition, Long>> some) {
         List<TopicPartition> partitions = client.partitionsOf(group);
-        partitions.sort(GroupPartitionTable.ORDER);
-        for (int from = 0; from < partitions.size(); from += GroupPartitionTable.CHUNK_SIZE) {
-            int to = Math.min(partitions.size(), from + GroupPartitionTable.CHUNK_SIZE);
-            List<TopicPartition> next = partitions.subList(from, to);
-            Map<TopicPartition, Long> offsets = new TreeMap<>(GroupPartitionTable.ORDER);
+        partitions.sort(Chunks.PARTITION_ORDER);
+        for (List<TopicPartition> next : Chunks.of(partitions, Chunks.PARTITIONS)) {
+            Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
             offsets.putAll(client.committed(group, next));
             some.accept(offsets);
         }

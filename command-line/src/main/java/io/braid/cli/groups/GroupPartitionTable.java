@@ -1,6 +1,7 @@
 package io.braid.cli.groups;
 
 import io.braid.broker.operations.GroupPartition;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.offsets.OffsetLookup;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupPartitionsResponse;
@@ -8,7 +9,6 @@ import io.braid.protocol.page.GroupPartitionsResponse.Partition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -21,10 +21,6 @@ import org.apache.kafka.common.TopicPartition;
  * per partition, since a group can have very many. Immutable once {@link #of} returns.
  */
 final class GroupPartitionTable {
-    static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-    /** The number of partitions per request. */
-    static final int CHUNK_SIZE = 10_000;
 
     private static final int UNKNOWN = GroupPartitionsResponse.NONE;
 
@@ -52,11 +48,11 @@ final class GroupPartitionTable {
                 new GroupPartitionTable(union(client.partitionsOf(group.groupId()), members), members);
         for (int member = 0; member < members.size(); member++) {
             for (TopicPartition owned : members.get(member).assignment().topicPartitions()) {
-                all.owners[Collections.binarySearch(all.partitions, owned, ORDER)] = member;
+                all.owners[Collections.binarySearch(all.partitions, owned, Chunks.PARTITION_ORDER)] = member;
             }
         }
-        for (int from = 0; from < all.partitions.size(); from += CHUNK_SIZE) {
-            int to = Math.min(all.partitions.size(), from + CHUNK_SIZE);
+        for (int from = 0; from < all.partitions.size(); from += Chunks.PARTITIONS) {
+            int to = Math.min(all.partitions.size(), from + Chunks.PARTITIONS);
             List<TopicPartition> some = all.partitions.subList(from, to);
             Map<TopicPartition, Long> committed = client.committed(group.groupId(), some);
             Map<TopicPartition, Long> ends = client.offsets(some, OffsetLookup.LATEST);
@@ -71,7 +67,7 @@ final class GroupPartitionTable {
     private static List<TopicPartition> union(List<TopicPartition> committed, List<MemberDescription> members) {
         List<TopicPartition> sorted = new ArrayList<>(committed);
         members.forEach(member -> sorted.addAll(member.assignment().topicPartitions()));
-        sorted.sort(ORDER);
+        sorted.sort(Chunks.PARTITION_ORDER);
         List<TopicPartition> union = new ArrayList<>(sorted.size());
         for (TopicPartition partition : sorted) {
             if (union.isEmpty() || !union.get(union.size() - 1).equals(partition)) {

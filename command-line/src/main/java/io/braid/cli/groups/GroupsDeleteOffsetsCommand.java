@@ -1,6 +1,7 @@
 package io.braid.cli.groups;
 
 import io.braid.broker.operations.GroupPartition;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
@@ -115,7 +116,7 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
                 found.add(topic);
                 chunk.put(partition.name(), partition.committed().get());
             }
-            if (chunk.size() == GroupPartitionTable.CHUNK_SIZE) {
+            if (chunk.size() == Chunks.PARTITIONS) {
                 flush();
             }
         }

@@ -5,12 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.config.TextFile;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.console.CliException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +19,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The offsets of one group in a file: rows of {@code [GROUP,]TOPIC,PARTITION,OFFSET}, or the JSON that {@code groups describe} and {@code groups reset} print. Immutable once read. */
 final class OffsetFile {
-    private static final int CHUNK_SIZE = 10_000;
 
     /** Only a group id can contain a separator or a quote. */
     private static final Pattern ROW =
@@ -31,8 +28,7 @@ final class OffsetFile {
 
     private final Path file;
     private final String group;
-    private final Map<TopicPartition, Long> offsets =
-            new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+    private final Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
     private int line;
 
     private OffsetFile(Path file, String group) {
@@ -64,15 +60,7 @@ final class OffsetFile {
 
     /** Passes the offsets to {@code some} in chunks, in partition order. */
     void forEachChunk(Consumer<Map<TopicPartition, Long>> some) {
-        Iterator<Map.Entry<TopicPartition, Long>> rest = offsets.entrySet().iterator();
-        while (rest.hasNext()) {
-            Map<TopicPartition, Long> chunk = new LinkedHashMap<>();
-            while (rest.hasNext() && chunk.size() < CHUNK_SIZE) {
-                Map.Entry<TopicPartition, Long> next = rest.next();
-                chunk.put(next.getKey(), next.getValue());
-            }
-            some.accept(chunk);
-        }
+        Chunks.forEach(offsets, some);
     }
 
     private static String cell(String name) {

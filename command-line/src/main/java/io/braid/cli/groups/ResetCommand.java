@@ -1,6 +1,7 @@
 package io.braid.cli.groups;
 
 import io.braid.broker.operations.Estimate;
+import io.braid.broker.operations.ResetTally;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;
@@ -220,26 +221,22 @@ public abstract class ResetCommand extends ClientCommand {
 
     /** Counts only the partitions in which the group already has an offset. */
     private Estimate estimate(GroupsClient client, PartitionSelection selection) {
-        long[] replayed = {0};
-        long[] skipped = {0};
+        ResetTally tally = new ResetTally();
         Set<String> caveats = new TreeSet<>();
         forEachChunk(client, selection, chunk -> {
             Map<TopicPartition, Long> committed = chunk.committed();
             Map<TopicPartition, Long> plan = plan(client, List.copyOf(committed.keySet()), chunk);
             Map<TopicPartition, Long> starts = client.offsets(plan.keySet(), OffsetLookup.EARLIEST);
-            plan.forEach((partition, offset) -> {
-                long shift = offset - Math.max(committed.get(partition), starts.getOrDefault(partition, 0L));
-                replayed[0] += Math.max(0, -shift);
-                skipped[0] += Math.max(0, shift);
-            });
+            plan.forEach((partition, offset) ->
+                    tally.add(starts.getOrDefault(partition, 0L), committed.get(partition), offset));
             if (!client.shiftInViews(plan, 0).isEmpty()) {
-                caveats.add("at most, because the offsets of a view have gaps");
+                caveats.add(ResetTally.VIEW_CAVEAT);
             }
             if (forShareGroups() && !plan.isEmpty()) {
                 caveats.add("the queues also forget later acknowledgments, retries and dead letters");
             }
         });
-        Estimate estimate = Estimate.ofReset(replayed[0], skipped[0]);
+        Estimate estimate = tally.estimate();
         return caveats.isEmpty() ? estimate : estimate.withCaveat(String.join("; ", caveats));
     }
 

@@ -1,5 +1,6 @@
 package io.braid.cli.health;
 
+import io.braid.broker.operations.QuorumState;
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.HealthIssue;
@@ -11,10 +12,6 @@ import io.braid.protocol.json.Fields;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,10 +32,9 @@ public final class HealthCommand extends OperatorCommand {
         DescribeShardsResponse cluster = client.describe("");
         ClusterImage image = cluster.image();
         Map<Integer, DescribeHealthResponse> reports = client.health(cluster);
-        Optional<PartitionData> quorum = client.quorum();
-        int leader = quorum.map(PartitionData::leaderId).orElse(-1);
-        List<HealthIssue> issues = HealthIssues.of(
-                image, leader, quorum.map(HealthCommand::silentVoters).orElse(List.of()), reports);
+        QuorumState quorum = client.quorum();
+        int leader = quorum.leader();
+        List<HealthIssue> issues = quorum.issues(image, reports, quorum.latestResponseMs());
         long errors = issues.stream().filter(HealthIssue::error).count();
         Map<String, Object> summary = Fields.of(
                         "status", errors > 0 ? "unhealthy" : issues.isEmpty() ? "healthy" : "degraded")
@@ -66,18 +62,6 @@ public final class HealthCommand extends OperatorCommand {
     /** Without an active controller, a failed broker is not fenced. The report is null if the broker was not queried. */
     private static boolean isSilent(DescribeHealthResponse report) {
         return report != null && report.error() != Errors.NONE;
-    }
-
-    /** Compares each voter with the latest response of any node, because this machine's clock may differ. */
-    private static List<Integer> silentVoters(PartitionData quorum) {
-        long latestMs = Stream.concat(quorum.currentVoters().stream(), quorum.observers().stream())
-                .mapToLong(ReplicaState::lastFetchTimestamp)
-                .max()
-                .orElse(0);
-        return quorum.currentVoters().stream()
-                .filter(voter -> latestMs - voter.lastFetchTimestamp() > HealthIssues.MAX_CONTROLLER_SILENCE_MS)
-                .map(ReplicaState::replicaId)
-                .toList();
     }
 
     private static String severity(HealthIssue issue) {

@@ -2,6 +2,9 @@ package io.braid.cli.operator;
 
 import io.braid.broker.config.HostPort;
 import io.braid.broker.link.MirrorStatus;
+import io.braid.broker.operations.QuorumState;
+import io.braid.broker.operations.ReplicaStatuses;
+import io.braid.broker.operations.RequestSender;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.DescribeMirrorsRequest;
@@ -15,7 +18,6 @@ import io.braid.broker.operator.RestartCheckRequest;
 import io.braid.broker.operator.RestartCheckResponse;
 import io.braid.broker.operator.ShardStatsRequest;
 import io.braid.broker.operator.ShardStatsResponse;
-import io.braid.broker.operator.ShardStatus;
 import io.braid.cli.console.Failure;
 import io.braid.client.network.ClientSecurity;
 import io.braid.client.network.LoginExchange;
@@ -44,7 +46,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -52,14 +53,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeQuorumRequestData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /** A client for the operator API of brokers. Confined to one thread; methods block. */
 public final class OperatorClient implements AutoCloseable {
@@ -152,10 +148,9 @@ public final class OperatorClient implements AutoCloseable {
         return send(new DescribeShardsRequest(topic), DescribeShardsResponse.class);
     }
 
-    /** Returns the status of each replica by broker id and shard id. Omits fenced and unresponsive brokers. */
-    Map<Integer, Map<Integer, ShardStatus>> stats(DescribeShardsResponse cluster)
-            throws IOException, InterruptedException {
-        Map<Integer, Map<Integer, ShardStatus>> stats = new TreeMap<>();
+    /** Returns the status of each replica. Omits fenced and unresponsive brokers. */
+    ReplicaStatuses stats(DescribeShardsResponse cluster) throws IOException, InterruptedException {
+        Map<Integer, ShardStatsResponse> stats = new TreeMap<>();
         for (BrokerImage broker : cluster.image().brokers()) {
             try {
                 if (isReachable(cluster, broker)) {
@@ -163,20 +158,14 @@ public final class OperatorClient implements AutoCloseable {
                             isGateway(cluster) ? new ShardStatsRequest(broker.id()) : new ShardStatsRequest();
                     ShardStatsResponse response = requestFrom(cluster, broker, request, ShardStatsResponse.class);
                     if (response.brokerId() == broker.id()) {
-                        stats.put(broker.id(), byShard(response));
+                        stats.put(broker.id(), response);
                     }
                 }
             } catch (IOException e) {
                 // The broker may have just stopped, so its replicas are shown as unknown.
             }
         }
-        return stats;
-    }
-
-    private static Map<Integer, ShardStatus> byShard(ShardStatsResponse response) {
-        Map<Integer, ShardStatus> shards = new TreeMap<>();
-        response.shards().forEach(shard -> shards.put(shard.shardId(), shard));
-        return shards;
+        return new ReplicaStatuses(stats);
     }
 
     /**
@@ -208,19 +197,14 @@ public final class OperatorClient implements AutoCloseable {
         return reports;
     }
 
-    /** Returns the state of the quorum, or empty if no controller responds. */
-    public Optional<PartitionData> quorum() throws InterruptedException {
-        DescribeQuorumRequestData request =
-                DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
+    /** Returns the state of the quorum, which is unknown if no controller responds. */
+    public QuorumState quorum() throws InterruptedException {
+        RequestSender broker = (request, version) -> current.send(request.apiKey(), (short) version, request, timeout);
         try {
-            var response = (DescribeQuorumResponseData)
-                    await(current.send(ApiKeys.DESCRIBE_QUORUM.id, QUORUM_VERSION, request, timeout), timeout);
-            return response.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .filter(state -> state.errorCode() == Errors.NONE.code())
-                    .findFirst();
+            QuorumState state = await(QuorumState.query(broker, QUORUM_VERSION), timeout);
+            return state.partition().errorCode() == Errors.NONE.code() ? state : QuorumState.unknown();
         } catch (IOException e) {
-            return Optional.empty();
+            return QuorumState.unknown();
         }
     }
 

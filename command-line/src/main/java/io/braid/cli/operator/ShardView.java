@@ -1,5 +1,6 @@
 package io.braid.cli.operator;
 
+import io.braid.broker.operations.ReplicaStatuses;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.ShardStatus;
 import io.braid.cli.console.CliException;
@@ -20,15 +21,11 @@ public final class ShardView {
     private static final double NS = 1e9;
 
     private final DescribeShardsResponse cluster;
-    private final Map<Integer, Map<Integer, ShardStatus>> before;
-    private final Map<Integer, Map<Integer, ShardStatus>> now;
+    private final ReplicaStatuses before;
+    private final ReplicaStatuses now;
     private final double seconds;
 
-    private ShardView(
-            DescribeShardsResponse cluster,
-            Map<Integer, Map<Integer, ShardStatus>> before,
-            Map<Integer, Map<Integer, ShardStatus>> now,
-            double seconds) {
+    private ShardView(DescribeShardsResponse cluster, ReplicaStatuses before, ReplicaStatuses now, double seconds) {
         this.cluster = cluster;
         this.before = before;
         this.now = now;
@@ -38,7 +35,7 @@ public final class ShardView {
     /** Takes two samples {@code sampleMs} apart to measure rates, or a single sample without rates if it is 0. */
     public static ShardView take(OperatorClient client, long sampleMs) throws IOException, InterruptedException {
         DescribeShardsResponse cluster = client.describe("");
-        Map<Integer, Map<Integer, ShardStatus>> before = client.stats(cluster);
+        ReplicaStatuses before = client.stats(cluster);
         if (sampleMs == 0) {
             return new ShardView(cluster, before, before, 0);
         }
@@ -56,7 +53,7 @@ public final class ShardView {
     public List<Integer> removedReplicas(int broker) {
         return image().shards().stream()
                 .filter(shard -> !shard.replicas().contains(broker)
-                        && of(now, broker, shard.id()).isPresent())
+                        && now.of(broker, shard).isPresent())
                 .map(ShardImage::id)
                 .toList();
     }
@@ -64,7 +61,7 @@ public final class ShardView {
     /** Returns the brokers that are not fenced, but did not respond. */
     public List<Integer> silentBrokers() {
         return image().brokers().stream()
-                .filter(broker -> !broker.fenced() && !now.containsKey(broker.id()))
+                .filter(broker -> !broker.fenced() && !now.hasResponded(broker.id()))
                 .map(BrokerImage::id)
                 .toList();
     }
@@ -79,22 +76,17 @@ public final class ShardView {
         long unknown = image().shards().stream()
                 .filter(shard -> shard.leader() == ShardImage.NO_LEADER
                         && shard.replicas().stream()
-                                .allMatch(id -> of(now, id, shard.id()).isEmpty()))
+                                .allMatch(id -> now.of(id, shard).isEmpty()))
                 .count();
         return unknown == 0
                 ? Optional.empty()
                 : Optional.of("offline shards whose unknown size counts as 0: " + unknown + "; run braid health");
     }
 
-    /** Returns the status of a replica, if its broker reported one. */
-    private static Optional<ShardStatus> of(Map<Integer, Map<Integer, ShardStatus>> at, int broker, int shard) {
-        return Optional.ofNullable(at.getOrDefault(broker, Map.of()).get(shard));
-    }
-
     /** Returns the size of the shard's largest replica. */
     public long bytes(ShardImage shard) {
         return shard.replicas().stream()
-                .flatMap(id -> of(now, id, shard.id()).stream())
+                .flatMap(id -> now.of(id, shard).stream())
                 .mapToLong(ShardStatus::bytes)
                 .max()
                 .orElse(0);
@@ -102,8 +94,8 @@ public final class ShardView {
 
     /** Returns the bytes per second that the leader appended between the two samples. */
     double rate(ShardImage shard) {
-        Optional<ShardStatus> then = of(before, shard.leader(), shard.id());
-        Optional<ShardStatus> last = of(now, shard.leader(), shard.id());
+        Optional<ShardStatus> then = before.of(shard.leader(), shard);
+        Optional<ShardStatus> last = now.of(shard.leader(), shard);
         return seconds == 0 || then.isEmpty() || last.isEmpty()
                 ? 0
                 : Math.max(0, last.get().appendedBytes() - then.get().appendedBytes()) / seconds;
@@ -138,23 +130,16 @@ public final class ShardView {
 
     /** Adds the percentage of the leader's entries that the slowest new replica has, and its estimated time left. */
     private void progress(ShardImage shard, Map<String, Object> line) {
-        Optional<ShardStatus> leader = of(now, shard.leader(), shard.id());
+        Optional<ShardStatus> leader = now.of(shard.leader(), shard);
         if (leader.isEmpty() || shard.adding().isEmpty()) {
             return;
         }
         long end = Math.max(1, leader.get().nextLsn());
-        long has = Long.MAX_VALUE;
-        double entriesPerSecond = 0;
-        for (int id : shard.adding()) {
-            long lsn = of(now, id, shard.id()).map(ShardStatus::nextLsn).orElse(0L);
-            if (lsn < has) {
-                has = lsn;
-                long then = of(before, id, shard.id()).map(ShardStatus::nextLsn).orElse(0L);
-                entriesPerSecond = seconds == 0 ? 0 : (lsn - then) / seconds;
-            }
-        }
+        int slowest = now.slowestNewReplica(shard).orElseThrow();
+        long has = now.nextLsn(slowest, shard);
         line.put("copied-percent", Math.min(100, 100 * has / end));
         if (seconds > 0) {
+            double entriesPerSecond = (has - before.nextLsn(slowest, shard)) / seconds;
             line.put("seconds-left", entriesPerSecond > 0 ? Math.round((end - has) / entriesPerSecond) : -1);
         }
     }

@@ -1,9 +1,10 @@
 package io.braid.cli.queues;
 
 import io.braid.broker.config.QueueSettings;
+import io.braid.broker.operations.ConfigChanges;
+import io.braid.cli.catalog.ConfigEditor;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.units.Units;
@@ -53,7 +54,7 @@ final class QueuesConfigureCommand extends ClientCommand {
         if (changes.isEmpty()) {
             show(admin, resource);
         } else {
-            changes.apply(admin, resource, dryRun.isSet());
+            new ConfigEditor(admin, resource, changes).apply(dryRun.isSet());
             printChange(dryRun, "configure", "configured", Fields.of("group", group), group);
         }
     }

@@ -1,11 +1,10 @@
 package io.braid.cli.queues;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.groups.GroupsClient;
 import io.braid.cli.groups.ResetCommand;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Command;
             "The queues forget their locks, retries and dead letters, and deliver every record from the new offset."
         })
 final class QueuesResetCommand extends ResetCommand {
-    private static final int PARTITIONS_PER_REQUEST = 10_000;
 
     @Override
     protected boolean forShareGroups() {
@@ -34,14 +32,7 @@ final class QueuesResetCommand extends ResetCommand {
         if (all.isEmpty()) {
             throw CliException.failed("share group " + id + " has no queues; pass --topic to create them");
         }
-        List<TopicPartition> partitions = List.copyOf(all.keySet());
-        for (int from = 0; from < partitions.size(); from += PARTITIONS_PER_REQUEST) {
-            Map<TopicPartition, Long> chunk = new LinkedHashMap<>();
-            partitions
-                    .subList(from, Math.min(partitions.size(), from + PARTITIONS_PER_REQUEST))
-                    .forEach(partition -> chunk.put(partition, all.get(partition)));
-            some.accept(chunk);
-        }
+        Chunks.forEach(all, some);
     }
 
     @Override
@@ -56,8 +47,7 @@ final class QueuesResetCommand extends ResetCommand {
 
     private static Map<TopicPartition, Long> startOffsets(
             GroupsClient client, String id, ListShareGroupOffsetsSpec selection) {
-        Map<TopicPartition, Long> offsets =
-                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
         KafkaFutures.await(client.admin()
                         .listShareGroupOffsets(Map.of(id, selection))
                         .partitionsToOffsetInfo(id))

@@ -1,12 +1,11 @@
 package io.braid.cli.rules;
 
 import io.braid.broker.config.RuleName;
-import io.braid.broker.operations.Estimate;
-import io.braid.cli.catalog.TopicEffects;
+import io.braid.broker.operations.ConfigChanges;
+import io.braid.cli.catalog.ConfigEditor;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.PageClient;
-import io.braid.cli.console.Console;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
@@ -42,23 +41,15 @@ final class Rules {
         this.admin = admin;
     }
 
-    /** Prints a rule: {@code prefix=devices. retention.ms=86400000}. */
-    void print(Console console, String prefix, Map<String, String> settings) {
-        format(prefix, settings, (fields, text) -> options.print(console, fields, text));
-    }
-
+    /** Formats a rule: {@code prefix=devices. retention.ms=86400000}. */
     static void format(String prefix, Map<String, String> settings, BiConsumer<Fields, String> printer) {
         Map<String, String> sorted = new TreeMap<>(settings);
         printer.accept(
                 Fields.of("prefix", prefix).with("configs", sorted), "prefix=" + prefix + " " + Fields.text(sorted));
     }
 
-    Estimate effect(String prefix, ConfigChanges changes) {
-        return new TopicEffects(options).ofSettings(admin, resource(prefix), changes);
-    }
-
-    void alter(String prefix, ConfigChanges changes, boolean validateOnly) {
-        changes.apply(admin, resource(prefix), validateOnly);
+    ConfigEditor editor(String prefix, ConfigChanges changes) {
+        return new ConfigEditor(admin, resource(prefix), changes);
     }
 
     /** Returns the settings of the rule for a prefix, or an empty map if there is no such rule. */
@@ -70,8 +61,8 @@ final class Rules {
     void forEach(Predicate<String> prefixes, BiConsumer<String, Map<String, String>> each)
             throws InterruptedException, ExecutionException {
         List<String> wanted = prefixes().stream().filter(prefixes).sorted().toList();
-        for (int from = 0; from < wanted.size(); from += PAGE) {
-            settings(wanted.subList(from, Math.min(wanted.size(), from + PAGE))).forEach((prefix, settings) -> {
+        for (List<String> some : Chunks.of(wanted, PAGE)) {
+            settings(some).forEach((prefix, settings) -> {
                 if (!settings.isEmpty()) { // an empty rule has just been deleted
                     each.accept(prefix, settings);
                 }

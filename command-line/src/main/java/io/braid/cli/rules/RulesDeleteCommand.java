@@ -1,7 +1,7 @@
 package io.braid.cli.rules;
 
+import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.connection.ClientCommand;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
@@ -46,10 +46,7 @@ final class RulesDeleteCommand extends ClientCommand {
             }
         }
         ConfigChanges changes = new ConfigChanges(Map.of(), keys.isEmpty() ? set : keys);
-        if (!dryRun.isSet()) {
-            confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes));
-        }
-        rules.alter(prefix, changes, dryRun.isSet());
+        rules.editor(prefix, changes).confirmAndApply(console, options, confirmation, dryRun.isSet());
         printChange(
                 dryRun,
                 "delete",

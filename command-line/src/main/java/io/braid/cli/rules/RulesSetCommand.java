@@ -1,7 +1,7 @@
 package io.braid.cli.rules;
 
+import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.connection.ClientCommand;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.Confirmation;
 import io.braid.cli.units.Units;
 import java.util.LinkedHashMap;
@@ -39,8 +39,7 @@ final class RulesSetCommand extends ClientCommand {
         settings = Units.plain(settings);
         Rules rules = new Rules(options, connect());
         ConfigChanges changes = new ConfigChanges(settings, List.of());
-        confirmation.requireIfDestructive(console, () -> rules.effect(prefix, changes));
-        rules.alter(prefix, changes, false);
-        rules.print(console, prefix, settings);
+        rules.editor(prefix, changes).confirmAndApply(console, options, confirmation, false);
+        Rules.format(prefix, settings, this::print);
     }
 }

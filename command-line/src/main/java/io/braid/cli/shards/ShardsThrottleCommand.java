@@ -1,9 +1,9 @@
 package io.braid.cli.shards;
 
 import io.braid.broker.config.ReplicationKeys;
+import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.console.CliException;
 import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
@@ -89,9 +89,7 @@ final class ShardsThrottleCommand extends ClientCommand {
     }
 
     private static List<AlterConfigOp> unset(List<AlterConfigOp> operations) {
-        List<String> keys =
-                operations.stream().map(one -> one.configEntry().name()).toList();
-        return new ConfigChanges(Map.of(), keys).operations();
+        return new ConfigChanges(Map.of(), new ConfigChanges(operations).keys()).operations();
     }
 
     private List<Integer> running(Admin admin) throws InterruptedException, ExecutionException {

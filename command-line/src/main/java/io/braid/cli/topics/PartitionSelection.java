@@ -1,6 +1,7 @@
 package io.braid.cli.topics;
 
 import io.braid.cli.catalog.TopicCatalog;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
 import java.util.AbstractList;
@@ -18,9 +19,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The partitions that arguments of the form {@code TOPIC} or {@code TOPIC:N,N...} select. Immutable. */
 public final class PartitionSelection {
-
-    /** The number of partitions per request. */
-    private static final int CHUNK_SIZE = 10_000;
 
     private final SortedSet<String> topics = new TreeSet<>();
     private final Set<String> entireTopics = new HashSet<>();
@@ -81,9 +79,7 @@ public final class PartitionSelection {
                         : numbers.get(topic).stream()
                                 .map(number -> new TopicPartition(topic, number))
                                 .toList();
-                for (int from = 0; from < all.size(); from += CHUNK_SIZE) {
-                    chunks.add(all.subList(from, Math.min(all.size(), from + CHUNK_SIZE)));
-                }
+                chunks.addAll(Chunks.of(all, Chunks.PARTITIONS));
             }
         }
         return chunks;

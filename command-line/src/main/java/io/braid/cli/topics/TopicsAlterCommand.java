@@ -1,10 +1,10 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.operations.ConfigChanges;
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
-import io.braid.cli.catalog.TopicEffects;
+import io.braid.cli.catalog.ConfigEditor;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.ConfigChanges;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;
@@ -88,11 +88,7 @@ final class TopicsAlterCommand extends ClientCommand {
             ConfigChanges changes = new ConfigChanges(configs, deleted);
             if (!changes.isEmpty()) {
                 ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
-                if (!dryRun.isSet()) {
-                    confirmation.requireIfDestructive(
-                            console, () -> new TopicEffects(options).ofSettings(admin, topic, changes));
-                }
-                changes.apply(admin, topic, dryRun.isSet());
+                new ConfigEditor(admin, topic, changes).confirmAndApply(console, options, confirmation, dryRun.isSet());
             }
             partitions.ifPresent(count -> addPartitions(admin, count));
         } catch (KafkaException e) {

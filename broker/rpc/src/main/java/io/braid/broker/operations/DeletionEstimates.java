@@ -4,7 +4,6 @@ import io.braid.broker.handler.Futures;
 import io.braid.broker.operations.RetentionChange.Limits;
 import io.braid.protocol.ViewQuery;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -95,13 +94,6 @@ public record DeletionEstimates(List<RequestSender> brokers, long nowMs) {
                         Estimate.ofDeletion(
                                 sample.scale(logs.stream().mapToLong(deleted).sum())),
                         sample.partitions.size() - logs.size()));
-    }
-
-    /** Estimates a valid change to a topic, or to a rule such as {@code devices.*}. */
-    public CompletableFuture<Estimate> ofSettings(
-            String name, Map<String, String> set, Collection<String> deleted, Sample sample) {
-        return ofSettings(
-                new RetentionChange(new ConfigResource(ConfigResource.Type.TOPIC, name), set, deleted), sample);
     }
 
     /** Estimates a valid change, from a sample of the topics that can inherit it. */

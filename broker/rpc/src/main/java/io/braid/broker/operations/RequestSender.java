@@ -29,10 +29,15 @@ public interface RequestSender {
     /** Sends a request of the operator API, and fails if the response has an error. */
     default <R extends OperatorResponse> CompletableFuture<R> call(ApiMessage request, Class<R> type) {
         return request(request, 0, type).thenApply(response -> {
-            if (response.error() != Errors.NONE) {
-                throw response.error().exception(response.message().isEmpty() ? null : response.message());
-            }
+            check(response.error().code(), response.message());
             return response;
         });
+    }
+
+    /** Throws the error of a response, if it has one. Kafka's default replaces a message that is null or empty. */
+    static void check(short errorCode, String message) {
+        if (errorCode != Errors.NONE.code()) {
+            throw Errors.forCode(errorCode).exception(message == null || message.isEmpty() ? null : message);
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.braid.broker.operations;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.config.TopicKeys;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +14,8 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
-/**
- * A configuration change to a topic, a rule or brokers, and the retention that results from it.
- *
- * @param set the new values, without units
- */
-public record RetentionChange(ConfigResource resource, Map<String, String> set, Collection<String> deleted) {
+/** A configuration change to a topic, a rule or brokers, and the retention that results from it. */
+public record RetentionChange(ConfigResource resource, ConfigChanges configs) {
     static final List<String> KEYS =
             List.of(TopicKeys.CLEANUP.name(), TopicKeys.RETENTION_MS.name(), TopicKeys.RETENTION_BYTES.name());
 
@@ -53,9 +48,9 @@ public record RetentionChange(ConfigResource resource, Map<String, String> set, 
     }
 
     /** Returns only the limits that become stricter for a topic, given its {@link #KEYS} with synonyms. */
-    Limits tightened(List<DescribeConfigsResourceResult> configs) {
+    Limits tightened(List<DescribeConfigsResourceResult> current) {
         Map<String, DescribeConfigsResourceResult> byName = new HashMap<>();
-        configs.forEach(config -> byName.put(config.name(), config));
+        current.forEach(config -> byName.put(config.name(), config));
         Limits before = resumes()
                 ? Limits.NONE
                 : Limits.of(key -> byName.get(key.name()).value());
@@ -68,11 +63,12 @@ public record RetentionChange(ConfigResource resource, Map<String, String> set, 
 
     private boolean resumes() {
         String key = TopicKeys.RETENTION_PAUSED.name();
-        return changes(key) && !Boolean.parseBoolean(set.get(nameOf(key)));
+        return changes(key)
+                && !Boolean.parseBoolean(configs.valueOf(nameOf(key)).orElse(""));
     }
 
     private boolean changes(String topicKey) {
-        return set.containsKey(nameOf(topicKey)) || deleted.contains(nameOf(topicKey));
+        return configs.keys().contains(nameOf(topicKey));
     }
 
     private String nameOf(String topicKey) {
@@ -86,7 +82,8 @@ public record RetentionChange(ConfigResource resource, Map<String, String> set, 
         NavigableMap<Integer, String> values = new TreeMap<>();
         config.synonyms().forEach(synonym -> values.putIfAbsent(precedenceOf(synonym), inUnitOfKey(synonym)));
         values.putIfAbsent(STATIC, key.defaultText());
-        values.compute(precedence(), (level, old) -> set.get(nameOf(key.name())));
+        values.compute(precedence(), (level, old) -> configs.valueOf(nameOf(key.name()))
+                .orElse(null));
         return values.lastEntry().getValue();
     }
 

@@ -6,6 +6,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.topic.Settings;
+import io.braid.broker.operations.QuorumState;
 import io.braid.broker.operator.DescribeHealthResponse;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.HealthIssues;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -52,8 +52,8 @@ public final class ClusterRoutes {
         cluster.authorizeDescribe(call);
         ClusterImage image = cluster.image();
         CompletableFuture<Map<Integer, Disk>> disks = Disk.all(call.client(), image);
-        CompletableFuture<DescribeQuorumResponseData> quorum =
-                Quorum.describe(call.client()).exceptionally(failure -> new DescribeQuorumResponseData());
+        CompletableFuture<QuorumState> quorum =
+                Quorum.describe(call.client()).exceptionally(failure -> QuorumState.unknown());
         CompletableFuture<Map<Integer, DescribeHealthResponse>> reports =
                 Health.reports(call.client(), image, cluster.nodeId());
         return CompletableFuture.allOf(disks, quorum, reports)
@@ -70,12 +70,10 @@ public final class ClusterRoutes {
     }
 
     private Response overview(
-            ClusterImage image, Stream<Fields> brokers, DescribeQuorumResponseData quorum, List<HealthIssue> issues) {
-        boolean known = !quorum.topics().isEmpty();
-        int leader = known ? Quorum.partition(quorum).leaderId() : -1;
-        List<ReplicaState> voters = known ? Quorum.partition(quorum).currentVoters() : List.of();
-        Fields controller =
-                Fields.of("leader", leader).with("voters", voters.stream().map(ReplicaState::replicaId));
+            ClusterImage image, Stream<Fields> brokers, QuorumState quorum, List<HealthIssue> issues) {
+        List<ReplicaState> voters = quorum.partition().currentVoters();
+        Fields controller = Fields.of("leader", quorum.leader())
+                .with("voters", voters.stream().map(ReplicaState::replicaId));
         return Response.json(Fields.of("clusterId", image.clusterId())
                 .with("nodeId", cluster.nodeId())
                 .withNonEmpty("version", version)

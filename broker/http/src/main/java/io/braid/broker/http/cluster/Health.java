@@ -2,6 +2,7 @@ package io.braid.broker.http.cluster;
 
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.api.Client;
+import io.braid.broker.operations.QuorumState;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.DescribeHealthRequest;
 import io.braid.broker.operator.DescribeHealthResponse;
@@ -15,9 +16,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Collects the inputs of {@link HealthIssues} from the brokers and the quorum. Stateless. */
@@ -51,13 +49,12 @@ final class Health {
 
     /**
      * @param disks the disk usage by broker, which substitutes for the reports of brokers that were not queried
-     * @param quorum has no topics if no controller responded
      */
     static List<HealthIssue> issues(
             ClusterImage image,
             Map<Integer, DescribeHealthResponse> reports,
             Map<Integer, Disk> disks,
-            DescribeQuorumResponseData quorum,
+            QuorumState quorum,
             long nowMs) {
         Map<Integer, DescribeHealthResponse> all = new HashMap<>(reports);
         long newest = reports.values().stream()
@@ -65,16 +62,7 @@ final class Health {
                 .max()
                 .orElse(0);
         disks.forEach((broker, disk) -> all.putIfAbsent(broker, new DescribeHealthResponse(newest, of(broker, disk))));
-        if (quorum.topics().isEmpty()) {
-            return HealthIssues.of(image, -1, List.of(), all);
-        }
-        PartitionData state = Quorum.partition(quorum);
-        long silentBeforeMs = nowMs - HealthIssues.MAX_CONTROLLER_SILENCE_MS;
-        List<Integer> silent = state.currentVoters().stream()
-                .filter(voter -> voter.lastFetchTimestamp() < silentBeforeMs)
-                .map(ReplicaState::replicaId)
-                .toList();
-        return HealthIssues.of(image, state.leaderId(), silent, all);
+        return quorum.issues(image, all, nowMs);
     }
 
     private static List<HealthIssue> of(int broker, Disk disk) {

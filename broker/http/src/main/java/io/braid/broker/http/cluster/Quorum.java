@@ -2,19 +2,15 @@ package io.braid.broker.http.cluster;
 
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Client;
-import io.braid.broker.http.api.HttpError;
+import io.braid.broker.operations.QuorumState;
 import io.braid.protocol.json.Fields;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.DescribeQuorumRequestData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.Listener;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
-import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /** Describes the controller quorum as the active controller sees it. Stateless. */
 final class Quorum {
@@ -22,22 +18,12 @@ final class Quorum {
 
     private Quorum() {}
 
-    static CompletableFuture<DescribeQuorumResponseData> describe(Client client) {
-        DescribeQuorumRequestData request =
-                DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);
-        return client.request(request, VERSION, DescribeQuorumResponseData.class)
-                .thenApply(response -> {
-                    HttpError.check(response.errorCode(), response.errorMessage());
-                    return response;
-                });
+    static CompletableFuture<QuorumState> describe(Client client) {
+        return QuorumState.query(client, VERSION);
     }
 
-    static PartitionData partition(DescribeQuorumResponseData response) {
-        return response.topics().get(0).partitions().get(0);
-    }
-
-    static Response toResponse(DescribeQuorumResponseData quorum) {
-        PartitionData partition = partition(quorum);
+    static Response toResponse(QuorumState quorum) {
+        PartitionData partition = quorum.partition();
         Stream<Fields> voters = partition.currentVoters().stream()
                 .map(voter -> fields(voter, Optional.ofNullable(quorum.nodes().find(voter.replicaId()))));
         return Response.json(Fields.of("leader", partition.leaderId())

@@ -4,6 +4,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
 import io.braid.broker.operations.Estimate;
+import io.braid.broker.operations.ResetTally;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.HashMap;
@@ -33,22 +34,17 @@ final class ResetEstimate {
                         new RecordSource(call.client(), topic).offsets(partitions, RecordSource.EARLIEST),
                         (current, starts) -> compare(current, starts, targets))
                 .thenApply(estimate -> topic.isView() && estimate.destructive()
-                        ? estimate.withCaveat("at most, because the offsets of a view have gaps")
+                        ? estimate.withCaveat(ResetTally.VIEW_CAVEAT)
                         : estimate);
     }
 
     /** Assumes that the group is at the start of a partition if its offset is missing or has been deleted. */
     private static Estimate compare(
             Map<Integer, Long> committed, Map<Integer, Long> starts, Map<Integer, Long> targets) {
-        long replayed = 0;
-        long skipped = 0;
-        for (Map.Entry<Integer, Long> target : targets.entrySet()) {
-            long shift = target.getValue()
-                    - Math.max(starts.get(target.getKey()), committed.getOrDefault(target.getKey(), 0L));
-            replayed += Math.max(0, -shift);
-            skipped += Math.max(0, shift);
-        }
-        return Estimate.ofReset(replayed, skipped);
+        ResetTally tally = new ResetTally();
+        targets.forEach(
+                (partition, target) -> tally.add(starts.get(partition), committed.getOrDefault(partition, 0L), target));
+        return tally.estimate();
     }
 
     private static CompletableFuture<Map<Integer, Long>> committed(Call call, String topic, List<Integer> partitions) {

@@ -21,7 +21,6 @@ import io.braid.broker.share.QueueReport;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -112,12 +111,10 @@ public final class QueueRoutes {
     private CompletableFuture<Response> configure(Call call) {
         String group = cluster.group(call, AclOperation.ALTER_CONFIGS);
         call.checkPreconditions("the configuration of group " + group, true);
-        return call.body()
-                .thenCompose(body -> {
-                    Call.expect(body, "settings");
-                    return Settings.alter(call, ConfigResource.Type.GROUP, group, Settings.parse(body));
-                })
-                .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
+        return call.body().thenCompose(body -> {
+            Call.expect(body, "settings");
+            return Settings.alter(call, ConfigResource.Type.GROUP, group, Settings.parse(body));
+        });
     }
 
     private CompletableFuture<Response> redrive(Call call) {

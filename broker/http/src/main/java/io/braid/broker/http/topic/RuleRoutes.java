@@ -1,8 +1,5 @@
 package io.braid.broker.http.topic;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RuleName;
@@ -16,13 +13,13 @@ import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.api.Substring;
+import io.braid.broker.operations.ConfigChanges;
 import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.broker.operations.Estimate;
 import io.braid.image.ClusterImage;
 import io.braid.image.PrefixRules.Rule;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -71,8 +68,8 @@ public final class RuleRoutes {
         String prefix = authorizedPrefix(call);
         return call.body().thenCompose(body -> {
             Call.expect(body, "settings");
-            Iterable<Map.Entry<String, JsonNode>> settings = Settings.parse(body);
-            if (!settings.iterator().hasNext()) {
+            ConfigChanges settings = Settings.parse(body);
+            if (settings.isEmpty()) {
                 throw HttpError.invalid("settings must have at least one key; a null value deletes the key");
             }
             call.checkPreconditions(
@@ -88,22 +85,18 @@ public final class RuleRoutes {
             throw HttpError.of(Errors.RESOURCE_NOT_FOUND, "rule " + call.path("rule") + " does not exist");
         }
         call.checkPreconditions("rule " + call.path("rule"), true);
-        ObjectNode deletions = JsonNodeFactory.instance.objectNode();
-        settings.keySet().forEach(deletions::putNull);
-        return set(call, prefix, deletions.properties());
+        return set(call, prefix, new ConfigChanges(Map.of(), settings.keySet()));
     }
 
-    private CompletableFuture<Response> set(Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
+    private CompletableFuture<Response> set(Call call, String prefix, ConfigChanges settings) {
         if (DryRun.isRequested(call)) {
             return estimate(call, prefix, settings).thenApply(DryRun::toResponse);
         }
-        return Settings.alter(call, ConfigResource.Type.TOPIC, call.path("rule"), settings)
-                .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
+        return Settings.alter(call, ConfigResource.Type.TOPIC, call.path("rule"), settings);
     }
 
     /** Reveals nothing about topics that are hidden from the caller, not even their number. */
-    private CompletableFuture<Estimate> estimate(
-            Call call, String prefix, Iterable<Map.Entry<String, JsonNode>> settings) {
+    private CompletableFuture<Estimate> estimate(Call call, String prefix, ConfigChanges settings) {
         boolean seesAll = cluster.authorizer()
                 .quietly()
                 .allowsOnPrefix(call.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, prefix);

@@ -9,6 +9,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.operations.ConfigChanges;
 import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.broker.operations.RequestSender;
 import io.braid.controller.MetadataVersion;
@@ -20,10 +21,10 @@ import io.braid.protocol.DeletionCondition;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -76,11 +77,9 @@ final class TopicChanges {
                 .setName(body.get("name").textValue())
                 .setNumPartitions(count(body, "partitions"))
                 .setReplicationFactor((short) Math.min(Short.MAX_VALUE, count(body, "replicationFactor")));
-        for (Map.Entry<String, JsonNode> setting : Settings.parse(body)) {
+        for (ConfigEntry setting : Settings.parse(body).entries().toList()) {
             topic.configs()
-                    .add(new CreatableTopicConfig()
-                            .setName(setting.getKey())
-                            .setValue(setting.getValue().asText()));
+                    .add(new CreatableTopicConfig().setName(setting.name()).setValue(String.valueOf(setting.value())));
         }
         if (body.hasNonNull("viewOf")) {
             topic.configs()
@@ -158,7 +157,7 @@ final class TopicChanges {
     private static CompletableFuture<Response> alter(Call call, TopicImage topic, ObjectNode body) {
         Call.expect(body, "partitions", "settings");
         int partitions = count(body, "partitions");
-        Iterable<Map.Entry<String, JsonNode>> settings = Settings.parse(body);
+        ConfigChanges settings = Settings.parse(body);
         CompletableFuture<?> grown = partitions == USE_DEFAULT || partitions == topic.partitionCount()
                 ? CompletableFuture.completedFuture(null)
                 : grow(call, topic.name(), partitions);
@@ -167,10 +166,9 @@ final class TopicChanges {
                             call, topic.name(), settings, Sample.of(topic.name(), topic.partitionCount())))
                     .thenApply(DryRun::toResponse);
         }
-        return grown.thenCompose(done -> settings.iterator().hasNext()
-                        ? Settings.alter(call, ConfigResource.Type.TOPIC, topic.name(), settings)
-                        : CompletableFuture.completedFuture(null))
-                .thenApply(done -> Response.empty(HttpResponseStatus.NO_CONTENT));
+        return grown.thenCompose(done -> settings.isEmpty()
+                ? CompletableFuture.completedFuture(Response.empty(HttpResponseStatus.NO_CONTENT))
+                : Settings.alter(call, ConfigResource.Type.TOPIC, topic.name(), settings));
     }
 
     private static CompletableFuture<Void> grow(Call call, String topic, int partitions) {
