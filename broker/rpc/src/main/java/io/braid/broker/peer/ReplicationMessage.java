@@ -14,9 +14,6 @@ import org.apache.kafka.common.protocol.Writable;
 /** A message with zero-copy payloads. The format is the length of the fields, the fields, and then the payloads. */
 public abstract class ReplicationMessage extends VendorMessage {
 
-    /** The payload bytes, set only while the fields are decoded. */
-    private Readable payloadBytes;
-
     ReplicationMessage(short apiKey) {
         super(apiKey);
     }
@@ -24,11 +21,6 @@ public abstract class ReplicationMessage extends VendorMessage {
     /** Returns the payloads in order. The size of each must be encoded in a field. */
     List<FetchedRecords> payloads() {
         return List.of();
-    }
-
-    /** Returns the next payload as a slice of the received buffer. Called from {@link #decode}. */
-    final ByteBuffer readPayloadBuffer(int size) {
-        return payloadBytes.readByteBuffer(size);
     }
 
     /** Wraps the bytes of a payload without copying them. */
@@ -58,9 +50,7 @@ public abstract class ReplicationMessage extends VendorMessage {
 
     @Override
     public final void read(Readable in, short version) {
-        payloadBytes = in;
         readSizedFields(in);
-        payloadBytes = null;
         if (in.remaining() != 0) {
             throw new MalformedException(in.remaining() + " unexpected bytes at the end of the message");
         }
