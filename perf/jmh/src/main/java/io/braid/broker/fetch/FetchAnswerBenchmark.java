@@ -1,6 +1,5 @@
 package io.braid.broker.fetch;
 
-import io.braid.protocol.fetch.FetchKey;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.image.Configs;
 import io.braid.image.Placement;
@@ -13,6 +12,7 @@ import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.MessageEncoder;
+import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
