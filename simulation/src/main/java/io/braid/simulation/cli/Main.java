@@ -46,6 +46,11 @@ public final class Main implements Callable<Integer> {
     private static final int SHOWN = 10;
     private static final int PROGRESS_RUNS = 25;
 
+    /** The optimizing compiler pays off from about this many seeds per JVM, or this many minutes. */
+    private static final int OPTIMIZED_SEEDS = 150;
+
+    private static final int OPTIMIZED_MINUTES = 20;
+
     @Option(
             names = "--seed",
             paramLabel = "N",
@@ -210,16 +215,16 @@ public final class Main implements Callable<Integer> {
         long last = seeds == null ? Long.MAX_VALUE : ends[ends.length - 1];
         long started = System.nanoTime();
         long limitNs = minutes == null ? Long.MAX_VALUE : TimeUnit.MINUTES.toNanos(minutes);
-        IntStream.range(0, Runtime.getRuntime().availableProcessors())
-                .parallel()
-                .forEach(processor -> {
-                    try (Simulator simulator = new Simulator()) {
-                        for (long each;
-                                System.nanoTime() - started < limitNs && (each = campaign.nextSeed()) <= last; ) {
-                            runSeed(simulator, each, campaign);
-                        }
-                    }
-                });
+        int jvms = Runtime.getRuntime().availableProcessors();
+        boolean optimizes = (seeds == null || (last - ends[0] + 1) / jvms >= OPTIMIZED_SEEDS)
+                && (minutes == null || minutes >= OPTIMIZED_MINUTES);
+        IntStream.range(0, jvms).parallel().forEach(processor -> {
+            try (Simulator simulator = optimizes ? Simulator.optimizing() : new Simulator()) {
+                for (long each; System.nanoTime() - started < limitNs && (each = campaign.nextSeed()) <= last; ) {
+                    runSeed(simulator, each, campaign);
+                }
+            }
+        });
         print(String.format(
                 Locale.ROOT,
                 "%d seeds, %d violated an invariant; %d events, %.1f hours simulated in %.1f s",

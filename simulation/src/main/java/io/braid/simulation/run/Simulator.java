@@ -30,10 +30,8 @@ public final class Simulator implements AutoCloseable {
             "-ea:io.braid...",
             "-Xms1g",
             "-Xmx2g",
-            // The optimizing compiler needs more CPU time for its first seeds than it saves in hundreds of others.
-            "-XX:TieredStopAtLevel=1",
             "-Xmn256m",
-            "-XX:ReservedCodeCacheSize=240m", // also without the optimizing compiler
+            "-XX:ReservedCodeCacheSize=400m",
             "-XX:+UseSerialGC",
             // Hundreds of threads take short turns, so small pages for the heap and the code cause many TLB misses.
             "-XX:+IgnoreUnrecognizedVMOptions", // Only Linux has the next option.
@@ -71,11 +69,26 @@ public final class Simulator implements AutoCloseable {
             + ":glibc.malloc.mmap_threshold=16777216:glibc.malloc.trim_threshold=268435456"
             + ":glibc.pthread.stack_cache_size=536870912";
 
+    private final List<String> compiler;
     private final List<String> launcher = Pinning.nextCore();
     private Process worker;
     private ObjectOutputStream requests;
     private ObjectInputStream responses;
     private Duration endedWorkers = Duration.ZERO;
+
+    /** Creates a simulator for few runs, in which the optimizing compiler would cost more CPU time than it saves. */
+    public Simulator() {
+        this(List.of("-XX:TieredStopAtLevel=1"));
+    }
+
+    private Simulator(List<String> compiler) {
+        this.compiler = compiler;
+    }
+
+    /** Creates a simulator for hundreds of runs. Thousands of methods are equally hot, so its compiler inlines little. */
+    public static Simulator optimizing() {
+        return new Simulator(List.of("-XX:InlineSmallCode=500", "-XX:MaxInlineLevel=6", "-XX:FreqInlineSize=70"));
+    }
 
     public Outcome run(Plan plan) {
         return run(plan, null);
@@ -130,10 +143,10 @@ public final class Simulator implements AutoCloseable {
         List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(OPTIONS);
+        command.addAll(compiler);
         // Other agents, such as JaCoCo, must see the classes first.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option ->
-                        option.matches("-(javaagent:|agentpath:|XX:Tier|XX:\\w*Inline|Dbraid\\.simulation).*"))
+                .filter(option -> option.matches("-(javaagent:|agentpath:|XX:TieredStopAtLevel|Dbraid\\.simulation).*"))
                 .forEach(command::add);
         Path agent = writeAgent();
         command.addAll(List.of(
