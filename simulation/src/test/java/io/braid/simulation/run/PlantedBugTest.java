@@ -1,47 +1,80 @@
 package io.braid.simulation.run;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.braid.simulation.run.SharedSimulator.SIMULATOR;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.braid.simulation.Outcome;
+import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Bug;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.IntStream;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.World;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class PlantedBugTest {
     private static final int SEEDS = 30;
-    private static final int JVMS = 2;
 
-    @Test
-    void everyPlantedBugIsCaught() {
-        Queue<Bug> bugs = new ConcurrentLinkedQueue<>(Bugs.all());
-        bugs.remove(Bug.NONE);
-        Queue<String> missed = new ConcurrentLinkedQueue<>();
-        IntStream.range(0, JVMS).parallel().forEach(jvm -> {
-            try (Simulator simulator = new Simulator()) {
-                for (Bug bug; (bug = bugs.poll()) != null; ) {
-                    if (!isCaught(simulator, bug)) {
-                        missed.add(bug.name());
-                    }
-                }
-            }
-        });
-        assertThat(missed).isEmpty();
+    /** The bugs that the load exposes without any particular fault, so that a change of timing cannot hide them. */
+    static List<String> frequentBugs() {
+        return List.of(
+                "commit-without-whole-isr",
+                "dead-incarnation-fetch",
+                "stable-offset-past-open-transaction",
+                "append-ignores-condition",
+                "view-keeps-forged-headers",
+                "queue-ignores-delays",
+                "live-retry-stored-twice");
     }
 
-    private static boolean isCaught(Simulator simulator, Bug bug) {
+    static Stream<String> otherBugs() {
+        return Bugs.all().stream()
+                .filter(bug -> !bug.equals(Bug.NONE))
+                .map(Bug::name)
+                .filter(name -> !frequentBugs().contains(name));
+    }
+
+    @Test
+    void everyBugNamesExistingMethods() {
+        Cluster cluster = new Cluster(new World(0, Set.of(), null), "node", 3);
+
+        for (Bug bug : Bugs.all()) {
+            assertThatCode(() -> bug.plant().accept(cluster)).as(bug.name()).doesNotThrowAnyException();
+        }
+        assertThatThrownBy(() -> Probes.skip("io.braid.log.SharedLog.missing", null))
+                .isInstanceOf(LinkageError.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource("frequentBugs")
+    void frequentBugIsCaught(String name) {
+        assertCaught(Bugs.named(name));
+    }
+
+    @Tag("release")
+    @ParameterizedTest
+    @MethodSource("otherBugs")
+    void otherBugIsCaught(String name) {
+        assertCaught(Bugs.named(name));
+    }
+
+    private static void assertCaught(Bug bug) {
         for (long seed = 0; seed < SEEDS; seed++) {
-            Outcome outcome = simulator.run(Plan.of(seed, bug.features(), bug.name()));
+            Outcome outcome = SIMULATOR.run(Plan.of(seed, bug.features(), bug.name()));
             if (outcome.violation() != null) {
-                System.out.println(bug.name() + ", seed " + seed + ": "
-                        + outcome.violation().getMessage());
+                System.out.println(bug.name() + ", " + outcome.describe());
                 // An outdated probe fails with an exception, which proves nothing about the oracles.
                 if (outcome.simulatedMs() > 0 && outcome.violation().getCause() == null) {
-                    return true;
+                    return;
                 }
             }
         }
-        return false;
+        fail("no oracle caught %s in %d seeds", bug.name(), SEEDS);
     }
 }
