@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -142,7 +143,7 @@ final class BenchmarkRunner {
         running.put(broker, new Running(nodes, access));
         start(session, nodes, broker, round);
         access.addAll(List.of("--bootstrap=" + nodes.bootstrap(), "--broker=" + broker));
-        nodes.pids().forEach(pid -> access.add("--pid=" + pid));
+        access.add(nodes.pids().stream().map(String::valueOf).collect(Collectors.joining(",", "--pid=", "")));
         for (List<String> warmUp : session.warmUp()) {
             tool.run(Stream.concat(warmUp.stream(), access.stream()).toList());
         }
