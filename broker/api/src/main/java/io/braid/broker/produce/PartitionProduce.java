@@ -7,6 +7,7 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.StreamCheck;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.image.Relocation;
 import io.braid.image.SchemaTable;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
@@ -158,17 +159,26 @@ final class PartitionProduce extends ResolvedPartition {
         }
     }
 
-    /** Marks a partition that is moving to this broker; see {@link SwitchWait}. */
-    void arriving(boolean is) {
-        arriving = is;
+    /** Returns whether another broker leads the partition and is copying it to this one. */
+    boolean isArriving(ClusterImage image, int brokerId) {
+        return image.topic(topicId())
+                .filter(topic -> image.shardOf(topic, partition()).leader() != brokerId)
+                .map(topic -> topic.relocations().get(partition()))
+                .filter(moving -> moving.move().isPresent())
+                .flatMap(Relocation::incoming)
+                .flatMap(copy -> image.shard(copy.shardId()))
+                .filter(target -> target.leader() == brokerId)
+                .isPresent();
     }
 
+    /** Returns the result of {@link #isArriving} when the partition was routed. */
     boolean arriving() {
         return arriving;
     }
 
     /** Marks a partition with a move in progress, which its batch then follows unless it has a sequence number. */
-    void onMoving() {
+    void onMoving(ClusterImage image, int brokerId) {
+        arriving = isArriving(image, brokerId);
         followsMove = sizeBytes >= DefaultRecordBatch.RECORD_BATCH_OVERHEAD
                 && BatchHeader.producerId(records, records.position()) < 0;
     }
