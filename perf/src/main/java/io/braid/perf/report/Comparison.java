@@ -77,10 +77,15 @@ record Comparison(
             return Verdict.UNKNOWN;
         }
         boolean several = ours.get().count() > 1 && theirs.get().count() > 1;
-        if (Math.abs(ratio.getAsDouble() - 1) < NEAR || (several && ours.get().overlaps(theirs.get()))) {
+        if (isTie() || (several && ours.get().overlaps(theirs.get()))) {
             return Verdict.NO_DIFFERENCE;
         }
         return isBetter(ratio.getAsDouble()) ? Verdict.BETTER : Verdict.WORSE;
+    }
+
+    /** Returns whether the medians differ by less than 5%. */
+    boolean isTie() {
+        return ratio().stream().anyMatch(ratio -> Math.abs(ratio - 1) < NEAR);
     }
 
     private boolean isBetter(double ratio) {

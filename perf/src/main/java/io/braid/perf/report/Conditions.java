@@ -71,7 +71,7 @@ record Conditions(List<Result> results) {
                 leaves disk writes to the kernel, and can therefore be faster in a short burst.""");
         note(
                 page,
-                "These attempts failed. A resumed run repeats them:",
+                "The results exclude these failed attempts:",
                 line -> line.workload().equals("failed"),
                 line -> line.string("problem"));
         note(

@@ -70,7 +70,7 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
                     .paragraph(
                             """
                     The table has the medians of each workload's main metrics, and of **every metric in which Kafka's median is
-                    better**, with the ratio in bold. Medians within 5% of each other, or rounds whose ranges overlap, are a tie.""")
+                    better**, with the ratio in bold. Medians within 5% of each other are a tie. A larger difference is inconclusive if the rounds' ranges overlap.""")
                     .table(rows);
         }
     }
@@ -87,7 +87,7 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
                 switch (one.verdict()) {
                     case BETTER -> "Braid";
                     case WORSE -> "**Kafka**";
-                    case NO_DIFFERENCE -> "tie";
+                    case NO_DIFFERENCE -> one.isTie() ? "tie" : "inconclusive";
                     case UNKNOWN -> "";
                 });
     }
