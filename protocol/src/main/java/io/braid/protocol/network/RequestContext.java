@@ -36,7 +36,6 @@ public final class RequestContext {
     private volatile long completedNs;
     private volatile Object outcome; // null until the request completes
     private volatile Consumer<ApiMessage> onResponse;
-    private Runnable onCompleted; // null if there is no callback
     private volatile int muteMs;
     private volatile ResponseGuard guard; // null if the response's memory is not accounted for
     private int heapBytes; // owned by the event loop
@@ -283,11 +282,6 @@ public final class RequestContext {
         heapBytes = bytes;
     }
 
-    /** Sets the action that runs when the request completes in any way, on that thread. Call it before passing the request on. */
-    public void onCompleted(Runnable action) {
-        onCompleted = action;
-    }
-
     void releaseGuard() {
         if (guard != null) {
             guard.release();
@@ -357,9 +351,6 @@ public final class RequestContext {
         completedNs = connection.runtime().nowNs();
         if (!OUTCOME.compareAndSet(this, null, result)) {
             throw new IllegalStateException("request with key " + apiKey + " was completed twice on " + connection);
-        }
-        if (onCompleted != null) {
-            onCompleted.run();
         }
         frame.release();
         if (!(sink instanceof ServerConnection)) { // a connection holds the response until it is encoded
