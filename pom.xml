@@ -10,7 +10,7 @@
   <description>A Kafka-compatible event-streaming broker for millions of partitions</description>
 
   <modules>
-    <module>message-generator</module>
+    <module>tools/message-generator</module>
     <module>protocol</module>
     <module>client-core</module>
     <module>client-producer</module>
@@ -19,15 +19,15 @@
     <module>controller-quorum</module>
     <module>broker</module>
     <module>command-line</module>
-    <module>junit</module>
-    <module>client-tests</module>
-    <module>simulation</module>
+    <module>tests/junit-extension</module>
+    <module>tests/client-tests</module>
+    <module>tests/simulation</module>
     <module>perf</module>
-    <module>chaos</module>
+    <module>tests/chaos</module>
     <module>distribution</module>
     <module>distribution/tools</module>
     <module>perf/jmh</module>
-    <module>containers</module>
+    <module>tests/testcontainers</module>
   </modules>
 
   <properties>

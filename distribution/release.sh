@@ -41,7 +41,7 @@ server=$work/braid-$version
 # Packs the published modules and their parent in the layout of a Maven repository.
 pack_clients() {
   local poms pom artifact directory file
-  mapfile -t poms < <(grep -l '<braid.internal>false' -- */pom.xml)
+  mapfile -t poms < <(grep -l '<braid.internal>false' -- {,tests/}*/pom.xml)
   for pom in pom.xml "${poms[@]}"; do
     artifact=$(element 2 artifactId "$pom")
     directory=$work/repository/io/braid/$artifact/$version
@@ -65,7 +65,7 @@ print_notices() {
   done
 }
 
-${MVN:-mvn -B -ntp} -Prelease -Dquick -Dmaven.test.skip=true -pl distribution/tools,junit,containers -am package
+${MVN:-mvn -B -ntp} -Prelease -Dquick -Dmaven.test.skip=true -pl distribution/tools,tests/junit-extension,tests/testcontainers -am package
 cp distribution/target/braid{,-tools}-"$version".{tar.gz,cdx.json} "$out"
 pack_clients > "$out/braid-clients-$version.tar.gz"
 print_notices > "$out/THIRD-PARTY-NOTICES.txt"

@@ -71,7 +71,7 @@ down || true # remove the leftovers of a killed run
 deploy/docker/build.sh > "$work/build" 2>&1 || { cat "$work/build"; exit 1; }
 echo "ok: the image size is $(docker image inspect --format '{{.Size}}' "${BRAID_IMAGE:-braid:latest}") bytes"
 
-junit() { BRAID_CONTAINERS=required mvn -B -ntp -Dquick -pl containers test "-Dtest=$1"; }
+junit() { BRAID_CONTAINERS=required mvn -B -ntp -Dquick -pl tests/testcontainers test "-Dtest=$1"; }
 test_image() { junit ImageTest,BraidContainerTest; }
 test_faults() { junit ClusterFaultsTest; }
 test_kafka_files() { "$here/kafka-compose/run.sh"; }

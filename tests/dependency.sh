@@ -18,16 +18,16 @@ if [ -d "$HOME/.m2/repository" ]; then
   rm -rf "$work/repository/io/braid"
 fi
 build() { ${MVN:-mvn -B -ntp} -q "-Dmaven.repo.local=$work/repository" "$@" > "$work/log" 2>&1; }
-modules=client-producer,client-consumer,containers
+modules=client-producer,client-consumer,tests/testcontainers
 version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$root/pom.xml")
 # The JUnit module bundles the entire server, so reuse its jar if this checkout has built one.
-if [ -f "$root/junit/target/braid-junit-$version.jar" ]; then
+if [ -f "$root/tests/junit-extension/target/braid-junit-$version.jar" ]; then
   installed=$work/repository/io/braid/braid-junit/$version
   mkdir -p "$installed"
-  cp "$root/junit/target/braid-junit-$version.jar" "$installed"
-  cp "$root/junit/pom.xml" "$installed/braid-junit-$version.pom"
+  cp "$root/tests/junit-extension/target/braid-junit-$version.jar" "$installed"
+  cp "$root/tests/junit-extension/pom.xml" "$installed/braid-junit-$version.pom"
 else
-  modules+=,junit
+  modules+=,tests/junit-extension
 fi
 (cd "$work/braid" && build -Dquick -Dmaven.test.skip=true -pl "$modules" -am install) || fail "cannot install $modules"
 rm -rf "$work/braid"

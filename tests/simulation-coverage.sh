@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Runs simulation seeds with JaCoCo, and fails on a violation or if they cover less than 75% of a core module's lines.
 #   tests/simulation-coverage.sh [MINUTES [FIRST_SEED]]    default: 20 minutes from seed 0
-# Half of the time goes to runs with all features, and half to runs with some. The reports are in simulation/target/coverage.
+# Half of the time goes to runs with all features, and half to runs with some. The reports are in tests/simulation/target/coverage.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 minutes=${1:-20}
 first=${2:-0}
 version=$(sed -n 's|.*<jacoco.version>\(.*\)<.*|\1|p' pom.xml)
-out=$PWD/simulation/target/coverage
+out=$PWD/tests/simulation/target/coverage
 
 bin/braid version # builds the distribution if necessary
 rm -rf "$out"

@@ -21,8 +21,8 @@ if [ ! -d "$kafka" ]; then
 fi
 braid=${BRAID_JUNIT:-}
 if [ -z "$braid" ]; then
-  (cd "$root" && mvn -B -ntp -q -Dquick -Dmaven.test.skip=true -pl junit -am package >&2)
-  braid=$(printf '%s\n' "$root"/junit/target/braid-junit-*.jar | sort -V | tail -n 1)
+  (cd "$root" && mvn -B -ntp -q -Dquick -Dmaven.test.skip=true -pl :braid-junit -am package >&2)
+  braid=$(printf '%s\n' "$root"/tests/junit-extension/target/braid-junit-*.jar | sort -V | tail -n 1)
 fi
 client=$(printf '%s:' "$kafka"/{kafka-clients,slf4j-api}-[0-9]*.jar)
 "${bin}javac" -proc:none -nowarn -d "$work/classes" -cp "$braid:$kafka/*" "$here"/*.java

@@ -17,9 +17,10 @@ for artifact in asm asm-tree; do
   ${MVN:-mvn -B} -q -N dependency:copy -Dartifact=org.ow2.asm:$artifact:$asm -DoutputDirectory="$work/asm"
 done
 
-if git cat-file -e "$commit:message-generator" 2>/dev/null; then
-  git archive "$commit" message-generator/src/main protocol/src/main/messages | tar -x -C "$work"
-  javac -d "$work/generator" "$work"/message-generator/src/main/java/io/braid/generator/*.java
+generator=$(git ls-tree --name-only "$commit" {,tools/}message-generator)
+if [ -n "$generator" ]; then
+  git archive "$commit" "$generator/src/main" protocol/src/main/messages | tar -x -C "$work"
+  javac -d "$work/generator" "$work/$generator"/src/main/java/io/braid/generator/*.java
   java -cp "$work/generator" io.braid.generator.MessageGenerator "$work/protocol/src/main/messages" "$work/protocol/generated"
 fi
 

@@ -1,7 +1,7 @@
-# Run site/build.sh, which first collects the pages in docs_dir.
+# Run tools/site/build.sh, which first collects the pages in docs_dir.
 site_name: Braid
-docs_dir: ../target/manual-source
-site_dir: ../target/manual
+docs_dir: ../../target/manual-source
+site_dir: ../../target/manual
 strict: true
 
 validation:

@@ -5,6 +5,7 @@
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>braid-message-generator</artifactId>
   <name>Braid :: message-generator</name>

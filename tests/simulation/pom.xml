@@ -5,6 +5,7 @@
     <groupId>io.braid</groupId>
     <artifactId>braid</artifactId>
     <version>0.5.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>braid-simulation</artifactId>
   <name>Braid :: simulation</name>
@@ -58,7 +59,7 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <outputDirectory>${project.basedir}/../broker/target/dist/lib</outputDirectory>
+              <outputDirectory>${project.basedir}/../../broker/target/dist/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -71,7 +72,7 @@
             <phase>package</phase>
             <goals><goal>copy-resources</goal></goals>
             <configuration>
-              <outputDirectory>${project.basedir}/../broker/target/dist/lib</outputDirectory>
+              <outputDirectory>${project.basedir}/../../broker/target/dist/lib</outputDirectory>
               <resources>
                 <resource>
                   <directory>${project.build.directory}</directory>

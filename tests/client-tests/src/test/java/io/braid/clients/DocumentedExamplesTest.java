@@ -202,7 +202,7 @@ class DocumentedExamplesTest {
         Path sources = Path.of("src/test/java/io/braid/clients");
         List<String> lines = new ArrayList<>(Files.readAllLines(sources.resolve("DocumentedExamplesTest.java")));
         lines.addAll(Files.readAllLines(sources.resolve("ExactlyOnceExample.java")));
-        String page = words(Files.readString(Path.of("../docs/guides/clients.md")));
+        String page = words(Files.readString(Path.of("../../docs/guides/clients.md")));
         List<String> example = new ArrayList<>();
         boolean inside = false;
         int examples = 0;

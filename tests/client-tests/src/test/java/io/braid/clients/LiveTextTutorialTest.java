@@ -75,7 +75,7 @@ class LiveTextTutorialTest {
 
     private Process startService(TestCluster<NodeProcess> cluster) throws IOException {
         String page = Pattern.compile("127\\.0\\.0\\.1:(\\d)9645")
-                .matcher(Files.readString(Path.of("../docs/tutorials/live-text.md"))
+                .matcher(Files.readString(Path.of("../../docs/tutorials/live-text.md"))
                         .replace(", 8000)", ", 0)"))
                 .replaceAll(address ->
                         cluster.node(Integer.parseInt(address.group(1))).streamAddress());
