@@ -197,7 +197,8 @@ class ShareConsumerTest {
     void workerOfTheGuideRuns() throws Exception {
         create("mailers");
         queue.sendTo("mail", "nobody", "ann@example.com");
-        String example = Files.readString(Path.of("../../docs/guides/queues.md")).split("```(java)?", 3)[1];
+        String example =
+                Files.readString(Path.of("../../docs/guides/queues.md")).split("```(java)?", 3)[1];
         Path source = Files.writeString(directory.resolve("Worker.java"), example);
         Path output = directory.resolve("worker.log");
 
