@@ -1,6 +1,7 @@
 package io.braid.log.table;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
 
 /**
@@ -27,9 +28,15 @@ public record CopyState(long endOffset, int sourceEpoch, int lastCrc, long lastT
 
     /** Returns the {@link #lastCrc} of a batch with records. */
     public static int crcOf(ByteBuffer buffer, int at) {
-        return BatchHeader.count(buffer, at) <= BatchHeader.lastOffsetDelta(buffer, at)
+        return survivingRecords(buffer, at) <= BatchHeader.lastOffsetDelta(buffer, at)
                 ? PARTIAL_CRC
                 : BatchHeader.crc(buffer, at);
+    }
+
+    /** Returns a batch's record count, or 0 for a marker that replaces removed records ({@link StreamChange#markerFor}). */
+    public static int survivingRecords(ByteBuffer buffer, int at) {
+        StreamChange change = BatchHeader.isControl(buffer, at) ? StreamChange.in(buffer, at) : StreamChange.NONE;
+        return change.isNone() || change.has(StreamChange.NO_MESSAGES) ? BatchHeader.count(buffer, at) : 0;
     }
 
     public boolean movedAway() {

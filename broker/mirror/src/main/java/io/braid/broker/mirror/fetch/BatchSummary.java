@@ -1,6 +1,7 @@
 package io.braid.broker.mirror.fetch;
 
 import io.braid.broker.shard.replica.CopiedBatches;
+import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 
@@ -19,7 +20,7 @@ record BatchSummary(long records, boolean compacted, boolean gap, long firstTime
         long offsets = 0;
         int last = 0;
         for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
-            records += BatchHeader.count(bytes, at);
+            records += CopyState.survivingRecords(bytes, at);
             offsets += BatchHeader.lastOffsetDelta(bytes, at) + 1L;
             last = at;
         }

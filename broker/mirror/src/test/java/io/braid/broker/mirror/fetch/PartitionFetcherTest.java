@@ -11,6 +11,8 @@ import io.braid.broker.shard.replica.FakeCopy;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.stream.NamedProducer;
+import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -274,6 +276,29 @@ class PartitionFetcherTest {
     }
 
     @Test
+    void markerOfAnErasedRecordMatchesAnUnerasedReplica() {
+        ByteBuffer original = batch(5, "a", 10);
+        ByteBuffer marker = markerFor(original);
+
+        assertThat(LastBatch.at(marker, 0).contradictedBy(original, 11, false)).isFalse();
+        assertThat(LastBatch.at(marker, 0).contradictedBy(batch(6, "a", 10), 11, false))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, COMPACTED", "false, NONE"})
+    void streamMarkerStopsALaggingCopyOnlyIfItMayReplaceATombstone(boolean replaces, CopyFault expected) {
+        start(COMPACTED, new SourceLeader(true, true, FetchMode.BRAID_COMMITTED), stored(0));
+        nowMs += 2 * HOUR_MS;
+        ByteBuffer closing = StreamChange.of(null, null, true).marker(1_000);
+        BatchHeader.setBaseOffset(closing, 0, 10);
+
+        CopyPosition after = commit(fetch(replaces ? markerFor(batch(5, "a", 10)) : closing, 11));
+
+        assertThat(CopyFault.of(after.copy().fault())).isEqualTo(expected);
+    }
+
+    @Test
     void copyPassesAGapAtTheEndOfACompactedSource() {
         start(COMPACTED, NEW, stored(0));
         assertThat(fetch(NO_RECORDS, 14)).isEmpty();
@@ -436,6 +461,10 @@ class PartitionFetcherTest {
         return MemoryRecords.withTransactionalRecords(
                         offset, Compression.NONE, producerId, (short) 0, 0, 5, new SimpleRecord(new byte[1]))
                 .buffer();
+    }
+
+    private static ByteBuffer markerFor(ByteBuffer removed) {
+        return StreamChange.of(new NamedProducer(1, 0, 0), null, false).markerFor(removed, 0);
     }
 
     private static ByteBuffer abort(long producerId, long offset) {
