@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import java.io.IOException;
@@ -147,8 +148,12 @@ class ErasureCommandsTest {
             write(east, "user.1", "k=" + SECRET);
             write(west, "user.local", "k=kept");
             braid(west, "mirror create east --from " + east.bootstrap());
-            WAIT.until(() -> braid(west, "topics list").contains("user.1")
-                    && !read(west, "user.1", 0).isEmpty());
+            WAIT.untilAsserted(() -> {
+                assertThat(braid(west, "topics list")).contains("orders", "user.1");
+                assertThat(read(west, "orders", 0)).hasSize(2);
+                assertThat(read(west, "user.1", 0)).hasSize(1);
+                assertThat(new TestMoves(east).image().erasures().standbys()).hasSize(1);
+            });
             braid(west, "mirror pause east");
 
             String ofKey = erase(east, "orders --key " + KEY + NOW);

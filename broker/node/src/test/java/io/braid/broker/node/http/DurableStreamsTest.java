@@ -2,12 +2,12 @@ package io.braid.broker.node.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import io.braid.log.table.StreamState;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -39,13 +39,14 @@ class DurableStreamsTest {
     private static final String ROOT = "/v1/stream/";
     private static final String NEXT = "stream-next-offset";
 
+    private final PausableClock clock = new PausableClock();
     private TestNode node;
     private TestHttpClient http;
     private Admin admin;
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        node = TestNode.start(data, "stream.listener", "127.0.0.1:0");
+        node = TestNode.start(clock, data, "stream.listener", "127.0.0.1:0", "stream.long.poll.timeout.ms", "40000");
         http = new TestHttpClient(node.streamAddress());
         admin = node.admin();
     }
@@ -149,12 +150,26 @@ class DurableStreamsTest {
 
     @Test
     void aLiveReaderKeepsItsStreamAlive() throws Exception {
-        write("PUT", "watched", "1", "stream-ttl", "2");
-        try (Stream<String> lines = follow("watched")) {
-            assertThat(lines.filter(":"::equals).limit(3).toList())
-                    .as("a heartbeat per second")
-                    .hasSize(3);
-            write("HEAD", "watched", "");
+        clock.pause();
+        try {
+            write("PUT", "watched", "1", "stream-ttl", "2");
+            write("PUT", "unwatched", "1", "stream-ttl", "2");
+            long startMs = clock.monotonicMs();
+            try (Stream<String> lines = follow("watched")) {
+                clock.advance(1_500);
+                // Each heartbeat follows a renewal, but up to one per elapsed second has preceded the advance.
+                long heartbeats = (clock.monotonicMs() - startMs) / 1_000 + 3;
+                assertThat(lines.filter(":"::equals).limit(heartbeats).count()).isEqualTo(heartbeats);
+                assertThat(clock.monotonicMs() - startMs)
+                        .as("the time to live shortens the interval of 25 s")
+                        .isLessThan(heartbeats * 20_000);
+                clock.advance(1_500);
+
+                write("HEAD", "watched", "");
+                assertThat(http.send("HEAD", ROOT + "unwatched", "").status()).isEqualTo(404);
+            }
+        } finally {
+            clock.resume();
         }
     }
 
@@ -216,7 +231,11 @@ class DurableStreamsTest {
                 .get();
         String path = "/v1/queues/workers/receive";
         String body = "{'topic':'jobs','waitMs':500}";
-        assertThat(http.post(path, body).status()).isEqualTo(200);
+        // A receive can time out before the queue has chosen its start offset.
+        Reply settings = new TestHttpClient(node.adminAddress())
+                .send("PATCH", "/v1/queues/workers/settings", "{'settings':{'share.auto.offset.reset':'earliest'}}");
+        assertThat(settings.status()).as(settings.text()).isBetween(200, 204);
+        Waits.await("the queue accepts workers").until(() -> http.post(path, body), reply -> reply.status() == 200);
         write("PUT", "job/a", "[]");
         write("POST", "job/a", "[1,2]", producer(0, 0));
         write("POST", "job/a", "[1,2]", producer(0, 0));
@@ -224,8 +243,8 @@ class DurableStreamsTest {
         write("PUT", "job/b", "3", "stream-closed", "true");
 
         List<String> values = new ArrayList<>();
-        await().atMost(Duration.ofSeconds(25)).untilAsserted(() -> {
-            for (var record : http.post(path, body).json().get("records")) {
+        Waits.await("each message has arrived once").untilAsserted(() -> {
+            for (var record : http.post(path, body).json().path("records")) {
                 values.add(record.get("value").asText());
                 http.post("/v1/queues/workers/acknowledge", "{'receipts':[" + record.get("receipt") + "]}");
             }

@@ -2,7 +2,6 @@ package io.braid.broker.node.http;
 
 import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -515,14 +514,15 @@ class HttpInterfaceTest {
                         .json()
                         .get("records"))
                 .hasSize(1);
-        await().until(() -> http.post("/v1/groups/aged/offsets", "{'topic': 'aged', 'to': 'time:86400000'}")
-                        .status()
-                == 200);
+        awaitLong("the offsets are committed")
+                .until(() -> http.post("/v1/groups/aged/offsets", "{'topic': 'aged', 'to': 'time:86400000'}")
+                                .status()
+                        == 200);
 
         for (String page : List.of("", "?limit=1", "?after=aged:9")) {
-            JsonNode group = http.get("/v1/groups/aged" + page).json();
+            JsonNode group = awaitLong("the lag is measured within its time limit")
+                    .until(() -> http.get("/v1/groups/aged" + page).json(), one -> !one.has("lagMsIsPartial"));
             assertThat(group.get("lagMs").asLong()).isGreaterThanOrEqualTo(10_800_000);
-            assertThat(group.has("lagMsIsPartial")).isFalse();
             assertThat(group.get("partitions")).allMatch(row -> row.has("lagMs"));
         }
     }
@@ -530,9 +530,10 @@ class HttpInterfaceTest {
     @Test
     void timeLagSkipsDeletedAndAbortedRecordsAndMarkers() throws Exception {
         http.post("/v1/topics/skipped/records", "{'value': 1}");
-        await().until(() -> http.post("/v1/groups/skipped/offsets", "{'topic': 'skipped', 'to': 'earliest'}")
-                        .status()
-                == 200);
+        awaitLong("the offsets are committed")
+                .until(() -> http.post("/v1/groups/skipped/offsets", "{'topic': 'skipped', 'to': 'earliest'}")
+                                .status()
+                        == 200);
         try (var admin = node.admin();
                 var producer = node.producer("transactional.id", "skipped")) {
             admin.deleteRecords(Map.of(new TopicPartition("skipped", 0), RecordsToDelete.beforeOffset(1)))
@@ -544,7 +545,8 @@ class HttpInterfaceTest {
             assertThat(http.get("/v1/groups/skipped").text()).contains("lagMsIsPartial");
             producer.abortTransaction();
         }
-        await().untilAsserted(
+        awaitLong("the transaction is aborted")
+                .untilAsserted(
                         () -> assertThat(http.get("/v1/groups/skipped").text()).doesNotContain("lagMs"));
 
         http.post(

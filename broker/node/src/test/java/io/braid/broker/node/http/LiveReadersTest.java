@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -133,7 +134,9 @@ class LiveReadersTest {
                 assertThat(readers.get(i).next(1)).containsExactly(value + i % 10);
             }
         }
-        assertThat(http.get("/metrics").text()).containsPattern("(?m)^braid_fetch_sessions(\\{.*})? 1(\\.0)?$");
+        Waits.await("the readers share one session")
+                .untilAsserted(() -> assertThat(http.get("/metrics").text())
+                        .containsPattern("(?m)^braid_fetch_sessions(\\{.*})? 1(\\.0)?$"));
         assertThat(new Events("future0", "from=latest&lastEventId=" + beforeCreation).next(2))
                 .containsExactly("first0", "second0");
     }

@@ -3,7 +3,6 @@ package io.braid.broker.node.http;
 import static io.braid.broker.node.Limit.Kind.INPUT;
 import static io.braid.broker.node.Limit.Kind.SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -14,6 +13,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.tls.TestStores;
 import io.braid.broker.token.IssuerKey;
@@ -29,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumMap;
@@ -70,6 +69,7 @@ class StreamListenerTest {
 
     private final Map<Version, TestHttpClient> clients = new EnumMap<>(Version.class);
     private final List<AutoCloseable> open = new ArrayList<>();
+    private final PausableClock clock = new PausableClock();
     private TestNode node;
     private TestHttpClient admin;
     private TestHttpClient http;
@@ -86,6 +86,7 @@ class StreamListenerTest {
                 data.resolve("users"),
                 "admin=P\nalice=P\nbob=P\ncarol=P\n".replace("P", "SCRAM-SHA-256=[password=secret]"));
         node = TestNode.start(
+                clock,
                 data.resolve("node"),
                 "listeners",
                 "SASL_PLAINTEXT://127.0.0.1:0",
@@ -141,7 +142,7 @@ class StreamListenerTest {
             one.close();
         }
         open.clear();
-        await().pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(admin.get("/metrics")
+        Waits.await("the memory is released").untilAsserted(() -> assertThat(admin.get("/metrics")
                         .text()
                         .lines()
                         .filter(line -> line.startsWith("braid_stream_memory_used_bytes")))
@@ -363,9 +364,11 @@ class StreamListenerTest {
     void expiryAndRevocationEndIdleStreams() throws Exception {
         BufferedReader ofKey = follow(Version.HTTP_1_1, token("old", READER));
         BufferedReader ofUser = follow(Version.HTTP_2, token("bob", READER));
-        String brief =
-                token("app", READER.replace("}", ",'exp':" + (Instant.now().getEpochSecond() + 4) + "}"));
+        clock.pause();
+        open.add(clock::resume);
+        String brief = token("app", READER.replace("}", ",'exp':" + (clock.wallMs() / 1_000 + 4) + "}"));
         BufferedReader expiring = follow(Version.HTTP_2, brief);
+        clock.resume();
 
         Files.writeString(keys, Files.readString(keys).replace("old ", "a mistake\n# old "));
         administer("DELETE", "/v1/users/bob", "");
@@ -373,9 +376,9 @@ class StreamListenerTest {
         assertEnds(ofKey, token("old", READER), "was revoked");
         assertEnds(ofUser, token("bob", READER), "does not exist");
         assertEnds(expiring, brief, "expired at");
-        await().atMost(Duration.ofSeconds(40)).until(this::reportsKeyFile);
+        Waits.await("the mistake is reported").until(this::reportsKeyFile);
         Files.writeString(keys, Files.readString(keys).replace("a mistake", ""));
-        await().atMost(Duration.ofSeconds(40)).until(() -> !reportsKeyFile());
+        Waits.await("the report has ended").until(() -> !reportsKeyFile());
     }
 
     private boolean reportsKeyFile() throws Exception {
@@ -533,7 +536,8 @@ class StreamListenerTest {
         administer("PATCH", "/v1/quotas", "{'entity':{'user':'carol'},'limits':{'consumer_byte_rate':150000}}");
 
         for (String read : List.of(stream, "/v1/topics/held.rated/records?value=absent")) {
-            await().pollInterval(Duration.ofMillis(1))
+            Waits.await("the holder is in debt")
+                    .pollInterval(Duration.ofMillis(1))
                     .untilAsserted(() -> assertExceeds(sendAs("carol", read, "GET", read, ""), "consumer_byte_rate"));
         }
 
@@ -572,7 +576,8 @@ class StreamListenerTest {
     void holderAndIssuerLeaveMemoryForOthers() throws Exception {
         assertThat(List.of(reserve("ann"), reserve("ann"), reserve("ben"))).containsExactly("100", "429", "100");
 
-        await().pollInterval(Duration.ofMillis(1))
+        Waits.await("the issuer has used its share")
+                .pollInterval(Duration.ofMillis(1))
                 .until(() -> reserve("user-" + open.size()).equals("429"));
 
         assertThat(http.get(RECORDS + "?access_token=" + token("alice", READER)).error())

@@ -17,6 +17,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -68,7 +69,9 @@ class StreamTruncationTest {
                 admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition("lossy", 0)))
                         .partitions()
                         .get();
-                return cluster.leader("lossy") == first;
+                // The election may need another attempt, so this must not wait for a leader.
+                Node leader = cluster.await("lossy", any -> true).get(0).leader();
+                return leader != null && leader.id() == first;
             });
             append("replacement");
             for (String mode : List.of("false", "long-poll", "sse")) {
@@ -92,14 +95,14 @@ class StreamTruncationTest {
                         .doesNotContain("kept");
             }
             for (String page : lostPages) {
-                assertThat(http.get(page).text())
+                assertThat(awaitPage(page).text())
                         .as(page)
                         .containsAnyOf("LOG_TRUNCATED", "logTruncated")
                         .contains("replacement")
                         .doesNotContain("kept");
             }
             for (String page : keptPages) {
-                assertThat(http.get(page).text())
+                assertThat(awaitPage(page).text())
                         .as(page)
                         .contains("replacement")
                         .doesNotContain("warnings", "logTruncated", "kept");
@@ -126,11 +129,16 @@ class StreamTruncationTest {
                 RECORDS + "?key=k&from=earliest",
                 RECORDS + "?key=k&from=key.",
                 "/v1/topics/lossy/keys/k?from=earliest")) {
-            Reply page = Waits.await("a page of " + first).until(() -> http.get(first), reply -> reply.status() == 200);
+            Reply page = awaitPage(first);
             requests.add(first.substring(0, first.lastIndexOf('=') + 1)
                     + page.json().get("cursor").asText());
         }
         return requests;
+    }
+
+    /** Retries, because a new leader may still be building its key index. */
+    private Reply awaitPage(String path) {
+        return Waits.await("a page of " + path).until(() -> http.get(path), reply -> reply.status() == 200);
     }
 
     private void append(String value) throws Exception {

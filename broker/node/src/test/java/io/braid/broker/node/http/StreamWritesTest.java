@@ -11,6 +11,7 @@ import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamWritesTest {
+    /** The time after which a deletion stops waiting for a stalled leader. */
+    private static final Duration DELETION_WAIT = Duration.ofSeconds(2);
+
     private TestCluster<TestNode> cluster;
     private List<TestHttpClient> nodes;
 
@@ -76,7 +80,11 @@ class StreamWritesTest {
             TestHttpClient other = nodes.get((round + 1 + round / 3) % 3);
             assertThat(one.send("PUT", "/v1/stream/reused", "[1]").status()).isEqualTo(201);
             assertThat(other.post("/v1/stream/reused", "2").status()).isEqualTo(204);
+            long startNs = System.nanoTime();
             assertThat(one.send("DELETE", "/v1/stream/reused", "").status()).isEqualTo(204);
+            if (System.nanoTime() - startNs >= DELETION_WAIT.toNanos()) {
+                cluster.awaitLatestMetadata();
+            }
             assertThat(other.post("/v1/stream/reused", "3").status()).isEqualTo(404);
         }
     }
