@@ -14,8 +14,10 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -105,6 +107,18 @@ final class PeerLinks {
             return !ended && (client == null || client.isOpen());
         }
 
+        /**
+         * Ends a link that receives no further requests. It must not finish connecting, because the broker would then
+         * consider it the newest link, and permanently reject the requests of its successor.
+         */
+        void retire() {
+            if (client == null) {
+                connected(null);
+            } else {
+                var unused = loop.schedule(this::close, CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
+            }
+        }
+
         void close() {
             ended = true;
             if (client != null) {
@@ -175,16 +189,18 @@ final class PeerLinks {
 
     /** Closes the connections to brokers that were fenced, removed or restarted. */
     void onImage(ClusterImage newer) {
+        List<Link> outdated = new ArrayList<>();
         for (Iterator<Map.Entry<Integer, Link>> all = links.entrySet().iterator(); all.hasNext(); ) {
             Map.Entry<Integer, Link> next = all.next();
             boolean serves = newer.broker(next.getKey())
                     .filter(broker -> !broker.fenced() && broker.epoch() == next.getValue().brokerEpoch)
                     .isPresent();
             if (!serves) {
+                outdated.add(next.getValue());
                 all.remove();
-                var unused = loop.schedule(next.getValue()::close, CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
             }
         }
+        outdated.forEach(Link::retire); // runs callbacks, which may open links
     }
 
     void close() {

@@ -28,8 +28,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.junit.jupiter.api.Test;
@@ -38,12 +40,14 @@ class PeerLinksTest {
     private static final int OTHER = 2;
 
     private final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+    private final AtomicInteger linkIds = new AtomicInteger();
 
     private void serve(RequestContext context) {
         if (context.body() instanceof ClientRequest request) {
             received.add(((HeartbeatRequestData) request.request()).memberId());
             context.reply(ClientResponse.without(Outcome.SILENT, ""));
         } else {
+            linkIds.incrementAndGet();
             context.replyNothing();
         }
     }
@@ -93,6 +97,40 @@ class PeerLinksTest {
             for (String expected : List.of("first", "second", "last")) {
                 assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(expected);
             }
+            loop.submit(links::close).get();
+            server.close(Duration.ZERO);
+        } finally {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** A late connection would introduce itself as the newest, and the broker would then reject its successor's requests. */
+    @Test
+    void linkRetiredWhileConnectingSendsNothing() throws Exception {
+        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try (ProtocolServer server = ProtocolServer.bind(
+                ServerConfig.of("INTER", "127.0.0.1", 0),
+                ReplicationApis.CATALOG,
+                group,
+                this::serve,
+                NetworkListener.NONE)) {
+            EventLoop loop = group.next();
+            ClusterImage image = brokerAt(server.localAddress().getPort());
+            PeerLinks links = new PeerLinks(1, 0, loop, ConnectOptions.DEFAULT, () -> image);
+            CompletableFuture<Throwable> outcome = new CompletableFuture<>();
+            loop.execute(() -> {
+                links.send(OTHER, heartbeat("stale"), () -> true, (none, failure) -> {
+                    outcome.complete(failure);
+                    send(links, "retry");
+                });
+                links.onImage(ClusterImage.EMPTY);
+                send(links, "next");
+            });
+            assertThat(outcome.get(30, TimeUnit.SECONDS)).isInstanceOf(PeerLinks.NotSentException.class);
+            for (String expected : List.of("retry", "next")) {
+                assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo(expected);
+            }
+            assertThat(linkIds).hasValue(1);
             loop.submit(links::close).get();
             server.close(Duration.ZERO);
         } finally {
