@@ -72,6 +72,7 @@ class ControllersReplacedTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("release")
     void controllerIsReplacedEvenIfLeaderIsKilled(Moment moment) throws Exception {
         int lost = quorum.followerId();
         quorum.wipe(lost);

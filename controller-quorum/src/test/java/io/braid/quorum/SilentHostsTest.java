@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests hosts that lost power and came back, whose old connections stay open but carry nothing. */
 @Timeout(240)
-@Tag("integration")
+@Tag("release")
 class SilentHostsTest extends ProxiedVoters {
     @Test
     void channelReconnectsToSilentController() throws Exception {

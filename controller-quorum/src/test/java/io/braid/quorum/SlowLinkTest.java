@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(240)
-@Tag("integration")
+@Tag("release")
 class SlowLinkTest extends ProxiedVoters {
     private static final long SLOW_BYTES_PER_SECOND = 100_000;
 

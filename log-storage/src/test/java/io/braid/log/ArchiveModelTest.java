@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The replicas start without an archive, so their segments and compacted runs differ. Run more seeds with
  * {@code -Darchive.seeds} and {@code -Darchive.first}.
  */
-@Tag("integration")
+@Tag("release")
 class ArchiveModelTest {
     private static final int STEPS = 900;
 

@@ -38,6 +38,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -157,6 +158,7 @@ class ClusterRestoreTest {
     }
 
     @Test
+    @Tag("release")
     void pointsAreConsistentWhilePartitionsMove() throws Exception {
         backUpTransactions(source -> {
             TestMoves moves = new TestMoves(source);
@@ -211,6 +213,7 @@ class ClusterRestoreTest {
     }
 
     @Test
+    @Tag("release")
     void pointsSucceedWhileManyShardsUploadContinuously() throws Exception {
         int shards = 24;
         String[] settings = BackupSupport.settings(
@@ -262,6 +265,7 @@ class ClusterRestoreTest {
     }
 
     @Test
+    @Tag("release")
     void everyRejectedJobBecomesOneDeadLetter() throws Exception {
         List<String> jobs = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
         List<String> points = new ArrayList<>();

@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.openqa.selenium.Keys;
 
 /** Drives the console of a node in a real browser. Skipped if no browser is installed. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("release")
 class ConsoleTest {
     private static final String MARKUP = "<img src=x onerror=\"window.marked=1\"><b>bold</b>";
     private static final String LONG_NAME = "long." + "n".repeat(244);

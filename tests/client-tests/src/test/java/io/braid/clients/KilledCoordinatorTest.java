@@ -17,10 +17,12 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.IsolationLevel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the transaction coordinator while a transaction is open. */
+@Tag("release")
 class KilledCoordinatorTest extends ConsumerFixture {
     private static final int PARTITIONS = 12;
     private static final String ID = "survivor";

@@ -39,6 +39,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * same {@link ScanModel}. {@code -Dbraid.scan.seeds=FROM-TO} selects other seeds. Half of them spread the partitions over
  * the topics of a pattern.
  */
+@Tag("release")
 class ScanModelTest {
     private static final int PARTITIONS = 24;
     private static final int STEPS = 400;

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ class GatewayKillTest {
 
     /** A client that loses its connection continues at another gateway, which presents the same identity. */
     @Test
+    @Tag("release")
     void anyBrokerMayBeKilledBehindALoadBalancer() throws Exception {
         try (LoadBalancer balancer = new LoadBalancer()) {
             String[] settings =

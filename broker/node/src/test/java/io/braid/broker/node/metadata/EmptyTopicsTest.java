@@ -40,6 +40,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,6 +101,7 @@ class EmptyTopicsTest {
      * recreates deleted topics, and a topic that has a record must not be deleted.
      */
     @Test
+    @Tag("release")
     void emptyTopicDeletionLosesNoAcknowledgedRecord() throws Exception {
         Random random = new Random(3);
         try (TestCluster<NodeProcess> cluster = TestCluster.processes(data, 3, "auto.create.topics.enable", "false");

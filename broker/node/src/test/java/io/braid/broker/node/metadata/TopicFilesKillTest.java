@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills three controllers and a broker while they write and merge topic files. */
 @Timeout(600)
+@Tag("release")
 class TopicFilesKillTest {
     private static final String FLUSH_COUNT = "metadata.topics.flush.count";
     private static final int BATCH = 4_000;
