@@ -228,7 +228,7 @@ class PartitionMoveTest {
         try {
             Waits.await("the range").untilAsserted(() -> assertThat(
                             sendToPeer(leaderOf("range"), request, group).ranges())
-                    .containsExactly(new OffsetRangesResponse.Range(0, 3, 0)));
+                    .containsExactly(new OffsetRangesResponse.Range(0, 3, 0, 3)));
         } finally {
             var unused = group.shutdownGracefully();
         }
