@@ -23,6 +23,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("release")
     void invariantsHoldWithAllFeaturesAndTheRunDoesNotAffectTheNext() {
         passingTrace(SIMULATOR, FIRST, "all");
         assertThat(SIMULATOR.isWarm()).as("the run leaves its JVM reusable").isTrue();

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** Kills two of three node processes, one after the other. Each is both controller and broker. */
 @Timeout(180)
+@Tag("release")
 class KilledControllersTest {
     private static final Logger LOG = LoggerFactory.getLogger(KilledControllersTest.class);
 

@@ -38,6 +38,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ class KafkaComposeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"single-file", "isolated-ssl"})
+    @Tag("release")
     void clusterAcceptsAFullyReplicatedRecord(String name) throws Exception {
         start(new ComposeFile(name), SMALL);
 
