@@ -188,9 +188,12 @@ final class RaftSetup {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, duration(Duration.ofMillis(alone ? 20 : 200)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(p, duration(Duration.ofMillis(alone ? 40 : 500)));
         // After stepping down, a leader waits as long as the followers do before it starts an election.
-        // The default can leave a majority without a leader for 10 s.
+        // The default can leave a majority without a leader for 10 s. Ratis also steps down after a JVM pause of this
+        // length,
+        // which is useless without a Raft port. A sole voter with a port needs the short wait, because other voters can
+        // join it.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                p, duration(alone ? NEVER : config.electionTimeoutMin()));
+                p, duration(config.networked() ? config.electionTimeoutMin() : NEVER));
         // A silent new voter blocks other membership changes for this long.
         RaftServerConfigKeys.setStagingTimeout(p, duration(Duration.ofSeconds(20)));
         // Allows growing from one voter to two, where the old voter alone is no longer a majority.

@@ -1,5 +1,8 @@
 package io.braid.quorum;
 
+import io.braid.image.ControllerImage;
+import io.braid.quorum.message.AlterQuorumRequest;
+import io.braid.quorum.message.AlterQuorumResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +37,35 @@ class NewVoterUnblockerTest {
             TestQuorum.await("the member accepts no entry", () -> takes(member, oldVoters(leader, candidate, fresh)));
             other.getServerRpc().addRaftPeers(List.of(RaftSetup.peer(fresh)));
             TestQuorum.await("the member does not vote", () -> votes(other, candidate, fresh));
+        }
+    }
+
+    @Test
+    void formerSoleVoterStartsAnElectionAfterLosingItsMajority() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(directory, 1).startAll()) {
+            QuorumNode first = quorum.leader().node();
+            TestQuorum.await(
+                    "the controller is not recorded",
+                    () -> first.image().controllers().size() == 1);
+            ControllerImage added = TestQuorum.address(2);
+            quorum.request(
+                    AlterQuorumRequest.add(2, added.host(), added.controllerPort(), added.raftPort()),
+                    AlterQuorumResponse.class);
+            Voter second = quorum.start(2, List.of(quorum.configured().get(0), added))
+                    .node()
+                    .self();
+            TestQuorum.await(
+                    "the new controller is not a voter", () -> first.voters().size() == 2);
+            quorum.kill(2);
+            TestQuorum.await("the first voter leads without a majority", () -> !first.leads());
+            // A member that has not received its confirmation starts no election itself. Its vote counts once it has an
+            // entry.
+            try (RaftServer unconfirmed = started(second, List.of())) {
+                TestQuorum.await(
+                        "the member accepts no entry",
+                        () -> takes(unconfirmed, oldVoters(first.self(), second, second)));
+                TestQuorum.await("the first voter does not lead again", first::leads);
+            }
         }
     }
 
