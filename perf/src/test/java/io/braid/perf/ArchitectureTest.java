@@ -14,7 +14,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 
 /** The tools use nodes only from the outside, and share code only through four packages. */
-@AnalyzeClasses(packages = "io.braid", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.braid.perf", importOptions = ImportOption.DoNotIncludeTests.class)
 @ArchTag("integration")
 class ArchitectureTest {
 

@@ -14,9 +14,12 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.braid.broker.metrics.LiveMetricsRules;
 import io.braid.broker.shard.ResolvedPartition;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -37,8 +40,26 @@ import java.util.concurrent.Executor;
 /**
  * Checks the dependencies between packages and the purity of the deterministic cores (docs/internals/architecture.md).
  */
-@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
+@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class, cacheMode = CacheMode.PER_CLASS)
 class ArchitectureTest {
+    // The import takes much of the heap. So all rules share one, and it is released before the JVM runs nodes again.
+    @ArchTest
+    static final ArchTests fileAccess = ArchTests.in(FileAccessRules.class);
+
+    @ArchTest
+    static final ArchTests runtimeAccess = ArchTests.in(RuntimeAccessRules.class);
+
+    @ArchTest
+    static final ArchTests liveMetrics = ArchTests.in(LiveMetricsRules.class);
+
+    /** A mirror link is a client of its source, and logs in with the TLS and SASL code of client-core. */
+    @ArchTest
+    static final ArchRule serverDoesNotDependOnTheClients = noClasses()
+            .that()
+            .doNotHaveFullyQualifiedName("io.braid.broker.mirror.source.SourceConnector")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.braid.client..");
 
     private static final String PROTOCOL = "io.braid.protocol..";
     private static final String LOG = "io.braid.log..";

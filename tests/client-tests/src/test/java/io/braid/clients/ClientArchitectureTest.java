@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import io.braid.client.ClientConfig;
 import io.braid.client.annotation.Internal;
@@ -24,7 +25,10 @@ import io.braid.protocol.keys.KeyPlacementTag;
 import java.util.Set;
 
 /** Checks the dependencies of the client modules, and that their cores use no threads, sockets or clocks. */
-@AnalyzeClasses(packages = "io.braid", importOptions = ClientArchitectureTest.WithoutTests.class)
+@AnalyzeClasses(
+        packages = {"io.braid.client", "io.braid.protocol"},
+        cacheMode = CacheMode.PER_CLASS,
+        importOptions = ClientArchitectureTest.WithoutTests.class)
 class ClientArchitectureTest {
     /** Unlike ArchUnit's option, this also excludes the test jars of other modules. */
     static final class WithoutTests implements ImportOption {
@@ -122,19 +126,6 @@ class ClientArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching("java.net.(InetAddress|InetSocketAddress|Socket)|io.netty.bootstrap.*");
-
-    /** A mirror link is a client of its source, and logs in with the TLS and SASL code of client-core. */
-    @ArchTest
-    static final ArchRule serverDoesNotDependOnTheClients = noClasses()
-            .that()
-            .resideInAnyPackage(SERVER)
-            .or()
-            .resideInAPackage("io.braid.protocol..")
-            .and()
-            .doNotHaveFullyQualifiedName("io.braid.broker.mirror.source.SourceConnector")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage(CLIENT);
 
     @ArchTest
     static final ArchRule otherClientCodeDoesNotDependOnTheProducer = noClasses()

@@ -7,9 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
-import io.braid.broker.ProductionClasses;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.TestCoordinatorMemory;
 import io.braid.broker.group.GroupStats;
@@ -63,8 +61,7 @@ import org.apache.ratis.metrics.MetricRegistryInfo;
  * refers to, calls exactly those with sample arguments, and expects each metric to change. A metric fails if no method updates
  * it, or if nothing calls that method. If your method takes a new type of argument, add a value to {@link #SAMPLES}.
  */
-@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
-class LiveMetricsTest {
+public class LiveMetricsRules {
     private static final Map<Class<?>, Object> SAMPLES = Map.ofEntries(
             Map.entry(short.class, (short) 1),
             Map.entry(int.class, 7),
@@ -200,7 +197,7 @@ class LiveMetricsTest {
         List<JavaMethod> called = production.get(recorder.getClass()).getMethods().stream()
                 .filter(method ->
                         Arrays.asList(recorder.getClass().getMethods()).contains(method.reflect()))
-                .filter(LiveMetricsTest::isCalled)
+                .filter(LiveMetricsRules::isCalled)
                 .sorted(Comparator.comparing(JavaMethod::getFullName))
                 .toList();
         for (boolean flag : List.of(false, true)) {

@@ -3,7 +3,6 @@ package io.braid.broker;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.braid.log.LogDirectory;
@@ -14,8 +13,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** Checks that a node reaches its data only through the file system and the driver of its {@link NodePlatform}. */
-@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
-class FileAccessTest {
+class FileAccessRules {
     private static final Pattern REAL_FILES = Pattern.compile(String.join(
             "|",
             "java.io.(File|File(In|Out)putStream|FileReader|FileWriter|RandomAccessFile)[.].*",

@@ -7,7 +7,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.concurrent.Executor;
@@ -17,8 +16,7 @@ import java.util.regex.Pattern;
  * Checks that a node gets its time, threads, randomness, sockets and name lookups only from the runtime that it receives, and its
  * budgets only from the table of shares.
  */
-@AnalyzeClasses(packages = "io.braid", importOptions = ProductionClasses.class)
-class RuntimeAccessTest {
+class RuntimeAccessRules {
     private static final String ADAPTERS = String.join(
             "|",
             // The runtime itself, and the page cache of the operating system.
