@@ -218,12 +218,20 @@ public final class StreamStore {
                 : denied(AclOperation.DELETE, name);
     }
 
-    /** Waits briefly until the leader knows of a deletion. No node can serve the stream after that. */
+    /** Waits briefly until the leader knows of a deletion. No node can serve the stream after that. A timeout fails the request. */
     private CompletableFuture<Boolean> awaitLeader(Sender from, TopicImage deleted, boolean result) {
         CompletableFuture<Boolean> done =
                 metadata.runtime().completeOnTimeout(new CompletableFuture<>(), false, DELETION_WAIT_MS);
         pollLeader(from, deleted, done);
-        return done.thenApplyAsync(confirmed -> result, from.loop());
+        return done.thenApplyAsync(
+                inTime -> {
+                    if (!inTime) {
+                        throw Errors.BROKER_NOT_AVAILABLE.exception("topic " + deleted.name()
+                                + " is deleted, but its leader has not confirmed that and may still accept appends");
+                    }
+                    return result;
+                },
+                from.loop());
     }
 
     private void pollLeader(Sender from, TopicImage deleted, CompletableFuture<Boolean> done) {
@@ -232,7 +240,7 @@ public final class StreamStore {
                 .map(ShardImage::leader)
                 .orElse(ShardImage.NO_LEADER);
         if (leader == ShardImage.NO_LEADER || done.isDone()) {
-            done.complete(false);
+            done.complete(true);
             return;
         }
         var unused = writer.isKnownTo(node.broker(leader), from, deleted.id()).whenComplete((known, failure) -> {
@@ -240,7 +248,7 @@ public final class StreamStore {
                 var unusedTimer = from.loop()
                         .schedule(() -> pollLeader(from, deleted, done), DELETION_POLL_MS, TimeUnit.MILLISECONDS);
             } else {
-                done.complete(failure == null);
+                done.complete(true);
             }
         });
     }
