@@ -13,7 +13,8 @@ final class Decisions {
     private Decisions() {}
 
     static Decision decide(Command command, ClusterImage image, long index) {
-        Decision covered = ViewShards.follow(decideAlone(command, image, index), image);
+        Decision alone = UncleanElections.follow(command, decideAlone(command, image, index), image);
+        Decision covered = ViewShards.follow(alone, image);
         return stampAdditions(QueueStateShards.follow(ViewReplicas.follow(covered, image), image), image);
     }
 

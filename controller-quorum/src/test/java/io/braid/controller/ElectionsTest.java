@@ -57,6 +57,19 @@ class ElectionsTest {
     }
 
     @Test
+    void onlyUncleanElectionsAreCountedUntilTheWinnerRestarts() {
+        brokers.fence(1);
+        assertThat(UncleanElections.count(controller.image(), 2)).isZero();
+        brokers.inSync(0, 2);
+        brokers.fence(2);
+        elect(Election.UNCLEAN);
+        assertThat(UncleanElections.count(controller.image(), 3)).isOne();
+        assertThat(UncleanElections.lastShards(controller.image(), 3)).isEqualTo("0");
+        brokers.register(3, "boot");
+        assertThat(UncleanElections.count(controller.image(), 3)).isZero();
+    }
+
+    @Test
     void uncleanElectionPrefersLastKnownLeader() {
         brokers.inSync(0, 1);
         brokers.fence(1);
@@ -147,6 +160,7 @@ class ElectionsTest {
         brokers.fence(2);
         assertThat(brokers.shard(0).leader()).isEqualTo(3);
         assertThat(brokers.shard(0).isr()).containsExactly(3);
+        assertThat(UncleanElections.count(controller.image(), 3)).isOne();
     }
 
     @Test

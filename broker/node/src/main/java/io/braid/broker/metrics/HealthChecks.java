@@ -293,8 +293,8 @@ public final class HealthChecks {
                 report(
                         Alert.ELECTED_WITHOUT_LOG,
                         broker,
-                        "a shard continued although the log of its last in-sync replica was missing or unverified, so it may lack acknowledged records",
-                        "find the shard with event=recovery_election, shard_log_missing or sole_replica_unverified; copy a missing disk before you mount it again, or restore the log");
+                        "a shard continued although the log of its last in-sync replica was offline, missing or unverified, so it may lack acknowledged records",
+                        "find the shard with event=unclean_election, recovery_election, shard_log_missing or sole_replica_unverified; copy a missing disk before you mount it again, or restore the log");
             }
             if (increase(Metric.TAIL_LOST, HOUR_MS) > 0) {
                 report(

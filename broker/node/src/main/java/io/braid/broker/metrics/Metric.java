@@ -451,7 +451,7 @@ enum Metric {
             "braid.shard.missing.log.elections",
             Kind.COUNTER,
             "elections",
-            "The number of elections that this broker requested or accepted although the directory of the last in-sync replica was missing or unverified."),
+            "The number of elections that this broker requested or accepted although the directory of the last in-sync replica was missing or unverified. It includes the unclean elections that the broker won."),
     SHARD_DEFECTS(
             "braid.shard.defects",
             Kind.COUNTER,

@@ -10,6 +10,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.replica.LogComparison;
 import io.braid.controller.ReplicaLog;
+import io.braid.controller.UncleanElections;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public final class ShardRecovery implements Component {
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Map<Integer, LogComparison.Outcome> logged = new ConcurrentHashMap<>();
     private final LongAdder missingLogElections = new LongAdder();
+    private volatile long uncleanElections;
 
     public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, PeerCalls peers) {
         this.self = self;
@@ -71,7 +73,7 @@ public final class ShardRecovery implements Component {
 
     /** Returns the number of elections without the log of the last ISR member, which may have had more records. */
     public long missingLogElections() {
-        return missingLogElections.sum();
+        return missingLogElections.sum() + uncleanElections;
     }
 
     private void poll() {
@@ -79,6 +81,14 @@ public final class ShardRecovery implements Component {
         logged.keySet()
                 .removeIf(id ->
                         image.shard(id).filter(shard -> shard.isr().isEmpty()).isEmpty());
+        long unclean = UncleanElections.count(image, self);
+        if (unclean > uncleanElections) {
+            LOG.warn(
+                    "event=unclean_election count={} shards={}",
+                    unclean - uncleanElections,
+                    UncleanElections.lastShards(image, self));
+        }
+        uncleanElections = unclean;
         for (ShardImage shard : image.shards()) {
             if (LogComparison.isDue(image, shard, self) && inFlight.add(shard.id())) {
                 var unused = queryAll(image, shard)

@@ -1,0 +1,84 @@
+package io.braid.controller;
+
+import io.braid.image.BrokerImage;
+import io.braid.image.ClusterImage;
+import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
+import io.braid.image.ShardImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Records the unclean elections that each broker has won since it registered, so that the broker can report them. A broker cannot
+ * derive them from its images, because it may skip versions. Pure.
+ */
+public final class UncleanElections {
+    /** A hidden config resource, whose name is the broker id. */
+    private static final byte RESOURCE = 114;
+
+    private static final String BROKER_EPOCH = "epoch";
+    private static final String COUNT = "count";
+    private static final String SHARDS = "shards";
+    private static final int MAX_NAMED_SHARDS = 100;
+
+    private UncleanElections() {}
+
+    public static long count(ClusterImage image, int brokerId) {
+        Map<String, String> stored = image.config(RESOURCE, Integer.toString(brokerId));
+        return epochOf(image, brokerId).equals(stored.get(BROKER_EPOCH)) ? Long.parseLong(stored.get(COUNT)) : 0;
+    }
+
+    /** Returns the ids of the shards that the broker won last, separated by commas. */
+    public static String lastShards(ClusterImage image, int brokerId) {
+        return image.config(RESOURCE, Integer.toString(brokerId)).getOrDefault(SHARDS, "");
+    }
+
+    static Decision follow(Command command, Decision decision, ClusterImage image) {
+        Map<Integer, List<String>> won = new TreeMap<>();
+        for (MetadataRecord record : decision.records()) {
+            if (record instanceof MetadataRecord.ShardChanged changed && isUnclean(command, changed.shard(), image)) {
+                won.computeIfAbsent(changed.shard().leader(), any -> new ArrayList<>())
+                        .add(Integer.toString(changed.shard().id()));
+            }
+        }
+        if (won.isEmpty() || image.metadataVersion() < MetadataVersion.MISSING_LOGS) {
+            return decision;
+        }
+        List<MetadataRecord> records = new ArrayList<>(decision.records());
+        won.forEach((broker, shards) -> records.add(new MetadataRecord.ConfigsChanged(
+                RESOURCE,
+                broker.toString(),
+                Configs.of(Map.of(
+                        BROKER_EPOCH, epochOf(image, broker),
+                        COUNT, Long.toString(count(image, broker) + shards.size()),
+                        SHARDS, String.join(",", shards.subList(0, Math.min(MAX_NAMED_SHARDS, shards.size()))))))));
+        return new Decision(records, decision.result());
+    }
+
+    /** A comparison of all logs has its own report. A replica that completes a move joins the ISR and leads in one step. */
+    private static boolean isUnclean(Command command, ShardImage after, ClusterImage image) {
+        int leader = after.leader();
+        return leader != ShardImage.NO_LEADER
+                && image.shard(after.id())
+                        .filter(before -> !before.isr().contains(leader))
+                        .isPresent()
+                && !(command instanceof Command.RecoverShard)
+                && proposedIsr(command, after.id()).noneMatch(member -> member.brokerId() == leader);
+    }
+
+    private static Stream<Command.InSyncReplica> proposedIsr(Command command, int shardId) {
+        if (command instanceof Command.AlterShards several) {
+            return several.changes().stream()
+                    .filter(change -> change.shardId() == shardId)
+                    .flatMap(change -> change.inSync().stream());
+        }
+        return command instanceof Command.AlterShard one ? one.inSync().stream() : Stream.empty();
+    }
+
+    private static String epochOf(ClusterImage image, int brokerId) {
+        return image.broker(brokerId).map(BrokerImage::epoch).orElse(-1L).toString();
+    }
+}
