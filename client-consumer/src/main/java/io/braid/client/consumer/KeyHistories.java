@@ -47,6 +47,7 @@ final class KeyHistories<K, V> {
                 newestFirst.more(),
                 newestFirst.openTransaction(),
                 false,
+                newestFirst.logTruncated(),
                 newestFirst.version());
     }
 
@@ -93,6 +94,7 @@ final class KeyHistories<K, V> {
                 page.more(),
                 page.pending(),
                 page.overtaken(),
+                page.truncated(),
                 page.version().map(KeyVersion::toString));
     }
 

@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param more whether a limit ended the page. The next page may be empty
  * @param openTransaction whether the key has a record in an open transaction, before which its history ends for now
  * @param overtaken whether records after the position of a forward read were deleted. Some may have had the key
+ * @param logTruncated whether an unclean election or a restore has removed records before the position. The page then
+ *     starts where the logs diverge
  * @param version the version of the key for a conditional append. It is present if the topic has one partition or a
  *     {@code key.partitioner}, and the read has reached the key's newest record: on the last page of a forward read, and
  *     on the first page of a backward read from the end
@@ -22,6 +24,7 @@ public record KeyHistory<K, V>(
         boolean more,
         boolean openTransaction,
         boolean overtaken,
+        boolean logTruncated,
         Optional<String> version) {
     public KeyHistory {
         records = List.copyOf(records);

@@ -201,7 +201,12 @@ public final class ConsumeCommand extends ClientCommand {
                 if (usesIndex(selected, range, builder.config().isolation())) {
                     int partition = partitions.isEmpty() ? KeyQuery.ALL_PARTITIONS : partitions.get(0);
                     Optional<KeyHistoryReader.Rest> rest = new KeyHistoryReader(
-                                    source::readKey, printer, selected.topics().get(0), partition, key)
+                                    source::readKey,
+                                    printer,
+                                    console::error,
+                                    selected.topics().get(0),
+                                    partition,
+                                    key)
                             .read(range, max.orElse(Long.MAX_VALUE), bounded);
                     if (rest.isEmpty()) {
                         return;

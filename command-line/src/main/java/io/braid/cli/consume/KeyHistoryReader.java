@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -28,6 +29,7 @@ final class KeyHistoryReader {
 
     private final Function<KeyQuery, KeyPage> index;
     private final RecordPrinter printer;
+    private final Consumer<String> warnings;
     private final KeyQuery history;
 
     /** The position and the maximum number of the records that are left to print. */
@@ -42,9 +44,15 @@ final class KeyHistoryReader {
      * @param partition the only partition to read, or {@link KeyQuery#ALL_PARTITIONS}
      */
     KeyHistoryReader(
-            Function<KeyQuery, KeyPage> index, RecordPrinter printer, String topic, int partition, byte[] key) {
+            Function<KeyQuery, KeyPage> index,
+            RecordPrinter printer,
+            Consumer<String> warnings,
+            String topic,
+            int partition,
+            byte[] key) {
         this.index = index;
         this.printer = printer;
+        this.warnings = warnings;
         this.history = KeyQuery.history(topic, key, PAGE_RECORDS).inPartition(partition);
     }
 
@@ -70,6 +78,13 @@ final class KeyHistoryReader {
                 }
                 continue; // a follower outlasts an outage or a rebuild of the index
             }
+            if (page.overtaken()) {
+                warnings.accept("warning: records were deleted before they were read; some may have had the key");
+            }
+            if (page.truncated()) {
+                warnings.accept(
+                        "warning: the log has lost records that were already read; continuing where it diverges");
+            }
             for (KeyRecord record : page.records()) {
                 if (range.endsBefore(record.timestampMs())) {
                     ended.add(record.partition());
@@ -92,7 +107,9 @@ final class KeyHistoryReader {
             }
             Map<Integer, Long> next = new HashMap<>(page.next().offsets());
             ended.forEach(partition -> next.put(partition, Long.MAX_VALUE));
-            query = history.from(new KeyPosition(page.next().topicId(), next));
+            Map<Integer, Integer> epochs = new HashMap<>(page.next().epochs());
+            epochs.keySet().removeAll(ended);
+            query = history.from(new KeyPosition(page.next().topicId(), next, epochs));
         }
         return Optional.empty();
     }
@@ -116,7 +133,7 @@ final class KeyHistoryReader {
             if (left < 0) { // a read needs at least one record, which a start at the end must not repeat
                 Map<Integer, Long> end = new HashMap<>(page.next().offsets());
                 page.records().forEach(newest -> end.put(newest.partition(), newest.offset() + 1));
-                return new KeyPosition(page.next().topicId(), end);
+                return page.next().at(end);
             }
             if (left == 0 || !page.more()) {
                 return page.next();

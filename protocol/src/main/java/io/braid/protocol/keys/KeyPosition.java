@@ -16,8 +16,9 @@ import org.apache.kafka.common.Uuid;
  * records below them. A position stays valid through failovers, moves and added partitions, but only in its topic.
  *
  * @param offsets the offset in each partition, which is 0 for an omitted partition
+ * @param epochs the leader epochs in which the offsets were read, which reveal a truncation (KIP-320)
  */
-public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
+public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer, Integer> epochs) {
     /** Up to this partition count, a position names every partition that can receive the key. */
     public static final int NARROW_PARTITIONS = 32;
 
@@ -33,6 +34,17 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
             }
         });
         offsets = offsets.size() <= 1 ? Map.copyOf(offsets) : Collections.unmodifiableMap(new TreeMap<>(offsets));
+        epochs = epochs.size() <= 1 ? Map.copyOf(epochs) : Collections.unmodifiableMap(new TreeMap<>(epochs));
+    }
+
+    /** Creates a position that the broker does not check for a truncation. */
+    public KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
+        this(topicId, offsets, Map.of());
+    }
+
+    /** Returns another point among the records of the same read. */
+    public KeyPosition at(Map<Integer, Long> otherOffsets) {
+        return new KeyPosition(topicId, otherOffsets, epochs);
     }
 
     /**
@@ -49,7 +61,10 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
                 throw new MalformedException("unknown format");
             }
             keyChecksum = in.readInt32();
-            position = new KeyPosition(in.readUuid(), in.readMap(ByteReader::readVarint, ByteReader::readVarlong));
+            position = new KeyPosition(
+                    in.readUuid(),
+                    in.readMap(ByteReader::readVarint, ByteReader::readVarlong),
+                    in.readMap(ByteReader::readVarint, ByteReader::readVarint));
             in.expectEnd();
         } catch (IllegalArgumentException | MalformedException e) {
             throw new IllegalArgumentException(
@@ -69,6 +84,7 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
         out.writeInt32(checksum(key));
         out.writeUuid(topicId);
         out.writeMap(offsets, ByteWriter::writeVarint, ByteWriter::writeVarlong);
+        out.writeMap(epochs, ByteWriter::writeVarint, ByteWriter::writeVarint);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
     }
 

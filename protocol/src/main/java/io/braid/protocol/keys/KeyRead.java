@@ -4,6 +4,7 @@ import io.braid.protocol.keys.ReadKeysResponse.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,6 +59,7 @@ final class KeyRead {
     /** Returns the request of the current round. */
     ReadKeysRequest request(int broker) {
         boolean resumes = unfinished != null;
+        Optional<KeyPosition> from = resumes ? Optional.of(unfinished.position(last.topicId())) : query.position();
         return new ReadKeysRequest(
                 broker,
                 query.topic(),
@@ -65,12 +67,9 @@ final class KeyRead {
                 query.partition(),
                 query.backward(),
                 resumes ? KeyQuery.NO_TIME : query.timestampMs(),
-                resumes
-                        ? last.topicId()
-                        : query.position().map(KeyPosition::topicId).orElse(Uuid.ZERO_UUID),
-                resumes
-                        ? unfinished.position()
-                        : query.position().map(KeyPosition::offsets).orElse(Map.of()),
+                from.map(KeyPosition::topicId).orElse(Uuid.ZERO_UUID),
+                from.map(KeyPosition::offsets).orElse(Map.of()),
+                from.map(KeyPosition::epochs).orElse(Map.of()),
                 resumes ? unfinished.recordsLeft() : query.maxRecords(),
                 (int) (query.maxBytes() - pagesBytes - (resumes ? unfinished.bytes() : 0)));
     }

@@ -13,10 +13,12 @@ final class PageBuilder {
     private final KeyQuery query;
     private final List<KeyRecord> records = new ArrayList<>();
     private final Map<Integer, Long> next = new HashMap<>();
+    private final Map<Integer, Integer> epochs = new HashMap<>();
     private long bytes;
     private boolean more;
     private boolean pending;
     private boolean overtaken;
+    private boolean truncated;
     private boolean full;
     private Optional<KeyVersion> version = Optional.empty();
 
@@ -28,7 +30,10 @@ final class PageBuilder {
 
     PageBuilder(KeyQuery query) {
         this.query = query;
-        query.position().ifPresent(start -> next.putAll(start.offsets()));
+        query.position().ifPresent(start -> {
+            next.putAll(start.offsets());
+            epochs.putAll(start.epochs());
+        });
         versionSettled = query.backward() && (query.position().isPresent() || query.timestampMs() != KeyQuery.NO_TIME);
     }
 
@@ -56,6 +61,7 @@ final class PageBuilder {
         for (int i = 0; i < taken.length; i++) {
             Result result = results.get(i);
             next.putAll(result.next());
+            epochs.putAll(result.nextEpochs());
             // The next page starts with the first record of each partition that the merge has not taken.
             for (int left = result.records().size() - 1; left >= taken[i]; left--) {
                 KeyRecord record = result.records().get(left);
@@ -64,6 +70,7 @@ final class PageBuilder {
             more |= result.more() || taken[i] < result.records().size();
             pending |= result.pending();
             overtaken |= result.overtaken();
+            truncated |= result.truncated();
             if (result.lastStableOffset() >= 0) {
                 logStartOffset = result.logStartOffset();
                 lastStableOffset = result.lastStableOffset();
@@ -141,17 +148,18 @@ final class PageBuilder {
         return bytes;
     }
 
-    Map<Integer, Long> position() {
-        return Map.copyOf(next);
+    KeyPosition position(Uuid topicId) {
+        return new KeyPosition(topicId, next, epochs);
     }
 
     KeyPage build(Uuid topicId) {
         return new KeyPage(
                 records,
-                new KeyPosition(topicId, next),
+                position(topicId),
                 more,
                 pending,
                 overtaken,
+                truncated,
                 version,
                 logStartOffset,
                 lastStableOffset);

@@ -270,7 +270,18 @@ class KeyReaderTest {
             } else if (partition == 0 && !more) {
                 lastOffset = backward ? KeyVersion.NO_RECORD : lastOffset(key);
             }
-            return new Result(found, Map.of(partition, stop), more, false, false, lastOffset, -1, -1, -1);
+            return new Result(
+                    found,
+                    Map.of(partition, stop),
+                    Map.of(partition, 3),
+                    more,
+                    false,
+                    false,
+                    false,
+                    lastOffset,
+                    -1,
+                    -1,
+                    -1);
         }
 
         @Override

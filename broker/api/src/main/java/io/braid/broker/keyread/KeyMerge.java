@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
 
 /** Merges the histories of one key in this broker's partitions, within a request's limits. Used by one thread at a time. */
 final class KeyMerge {
@@ -88,14 +89,21 @@ final class KeyMerge {
      * @param only the partition whose offsets to report, or null
      * @param ends the positions in the partitions without a history
      * @param overtakenElsewhere whether such a partition has lost unread records
+     * @param epochOf returns the leader epoch of a partition
      */
     Result result(
-            int home, long withoutHistory, PartitionRead only, Map<Integer, Long> ends, boolean overtakenElsewhere)
+            int home,
+            long withoutHistory,
+            PartitionRead only,
+            Map<Integer, Long> ends,
+            boolean overtakenElsewhere,
+            IntUnaryOperator epochOf)
             throws IOException {
         Map<Integer, Long> next = new TreeMap<>(ends);
         boolean more = false;
         boolean pending = false;
         boolean overtaken = overtakenElsewhere;
+        boolean truncated = false;
         boolean defined = home >= 0;
         long lastOffset = withoutHistory;
         long lastTimestampMs = -1;
@@ -104,6 +112,7 @@ final class KeyMerge {
             more |= !history.records().hasEnded();
             pending |= history.isPending();
             overtaken |= history.isOvertaken();
+            truncated |= history.isTruncated();
             if (history.partition() == home) {
                 lastOffset = history.lastOffset();
                 lastTimestampMs = history.lastTimestampMs();
@@ -111,12 +120,16 @@ final class KeyMerge {
                 defined = false;
             }
         }
+        Map<Integer, Integer> epochs = new TreeMap<>();
+        next.keySet().forEach(partition -> epochs.put(partition, epochOf.applyAsInt(partition)));
         return new Result(
                 records,
                 next,
+                epochs,
                 more,
                 pending,
                 overtaken,
+                truncated,
                 defined ? lastOffset : Result.UNDEFINED,
                 lastTimestampMs,
                 only == null ? -1 : only.snapshot().logStartOffset(),

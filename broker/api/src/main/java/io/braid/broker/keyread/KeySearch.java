@@ -24,7 +24,7 @@ final class KeySearch {
     private static final int MAX_DISCOVERED = 4_096;
 
     /** The bytes that a position counts toward the limit of the response, for each partition. */
-    private static final int POSITION_BYTES = 64;
+    private static final int POSITION_BYTES = 128;
 
     private final ReadPlan plan;
     private final ReadKeysRequest request;
@@ -107,13 +107,14 @@ final class KeySearch {
             }
         }
         searchedShards = 0;
-        // The index forgets a partition whose records of the key have expired, but the client must learn of them.
+        // The index forgets a partition whose records of the key have expired or were truncated, but the client must
+        // learn of them.
         for (int partition : request.position().keySet()) {
             if (found.size() < KeyApis.MAX_PARTITIONS
                     && partition >= 0
                     && partition < plan.topic().partitionCount()
                     && shardsById.containsKey(plan.topic().shardOf(partition))
-                    && mayBeOvertaken(partition)
+                    && mayHaveLostRecords(partition)
                     && !found.contains(partition)) {
                 found.add(partition);
             }
@@ -161,10 +162,22 @@ final class KeySearch {
                                 && read.snapshot().logStartOffset() > 0);
     }
 
-    private boolean mayBeOvertaken(int partition) {
+    private boolean mayHaveLostRecords(int partition) {
         PartitionRead read = partitions.get(partition);
         return read == null
-                || request.position().get(partition) < read.snapshot().logStartOffset();
+                || request.position().get(partition) < read.snapshot().logStartOffset()
+                || compareEpochs(read) != 0;
+    }
+
+    /** Returns whether the client has read a partition in a later leader epoch than that of its snapshot. */
+    boolean isBehindPosition() {
+        return !request.positionEpochs().isEmpty()
+                && partitions.values().stream().anyMatch(read -> compareEpochs(read) > 0);
+    }
+
+    private int compareEpochs(PartitionRead read) {
+        int current = read.snapshot().leaderEpoch();
+        return Integer.compare(request.positionEpochs().getOrDefault(read.partition(), current), current);
     }
 
     /** Returns the results of the first keys, and at least of one. */
@@ -184,7 +197,8 @@ final class KeySearch {
                     leadsHome ? KeyVersion.NO_RECORD : Result.UNKNOWN,
                     partitions.get(only),
                     only >= 0 ? Map.of() : watchedEnds(),
-                    only < 0 && isAddedOvertaken());
+                    only < 0 && isAddedOvertaken(),
+                    partition -> partitions.get(partition).snapshot().leaderEpoch());
             results.add(result);
             recordBytes += merge.bytes();
             positionBytes += (long) POSITION_BYTES * result.next().size();

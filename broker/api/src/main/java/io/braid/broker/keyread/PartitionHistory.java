@@ -1,6 +1,7 @@
 package io.braid.broker.keyread;
 
 import io.braid.broker.keyread.PartitionRead.Outcome;
+import io.braid.log.read.EpochEnd;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.keys.ReadKeysRequest;
@@ -39,6 +40,7 @@ final class PartitionHistory {
 
     private long timeHigh;
     private long start;
+    private boolean truncated;
     private RecordWalk records;
     private long newestSeen = Result.UNKNOWN;
 
@@ -95,12 +97,32 @@ final class PartitionHistory {
 
     private long findStart() throws IOException {
         if (ReadKeysHandler.hasPosition(request)) {
-            return request.position().getOrDefault(partition(), 0L);
+            return checkedPosition();
         }
         if (request.timestampMs() != KeyQuery.NO_TIME) {
             return findTime(request.timestampMs());
         }
         return request.backward() ? end : logStart;
+    }
+
+    /** Returns the requested offset, or the offset at which the log diverges from the one that the client has read. */
+    private long checkedPosition() throws IOException {
+        long offset = request.position().getOrDefault(partition(), 0L);
+        int epoch = request.positionEpochs().getOrDefault(partition(), -1);
+        if (offset == 0 || epoch < 0 || epoch == partition.snapshot().leaderEpoch()) {
+            return offset;
+        }
+        batches.work().requireReader();
+        // A log that has returned to an earlier epoch cannot locate the divergence, so the read starts over.
+        long common =
+                partition.snapshot().endOfEpoch(epoch).map(EpochEnd::endOffset).orElse(0L);
+        truncated = common < offset;
+        return Math.min(offset, common);
+    }
+
+    /** Returns whether the read starts before the requested position, because the log has lost that part. */
+    boolean isTruncated() {
+        return truncated;
     }
 
     /** Returns a position just before the key's first record with at least a timestamp, or else the end. */

@@ -55,7 +55,7 @@ public final class ReadKeysHandler implements RespondingHandler<ReadKeysRequest,
             Held held = held(context.connection());
             ScanMemory memory = new ScanMemory(service.responses(), held.budget(), held.unsentBytes(), context);
             context.guardResponse(memory);
-            return new ReadKeysRound(brokerId, service, context, memory, planner).start(image, topic, leadership);
+            return new ReadKeysRound(brokerId, service, context, memory, planner, leadership).start(image, topic);
         } catch (KeyReadException e) {
             return CompletableFuture.completedFuture(new ReadKeysResponse(e.error(), e.getMessage(), -1, 0));
         }

@@ -56,11 +56,13 @@ final class ReadKeysRound {
     private final ReadKeysRequest request;
     private final ScanMemory memory;
     private final ReadPlan.Planner planner;
+    private final LeaderProof leadership;
     private final ReadQuota quota;
     private final ReadWork work;
     private final CompletableFuture<ReadKeysResponse> response = new CompletableFuture<>();
 
     private long imageVersion;
+    private boolean confirmed;
     private ReadPlan plan;
     private KeySearch search;
     private BatchReads batches;
@@ -70,19 +72,25 @@ final class ReadKeysRound {
     private long largeBytes;
 
     ReadKeysRound(
-            int brokerId, ScanService service, RequestContext context, ScanMemory memory, ReadPlan.Planner planner) {
+            int brokerId,
+            ScanService service,
+            RequestContext context,
+            ScanMemory memory,
+            ReadPlan.Planner planner,
+            LeaderProof leadership) {
         this.brokerId = brokerId;
         this.service = service;
         this.context = context;
         this.request = (ReadKeysRequest) context.body();
         this.memory = memory;
         this.planner = planner;
+        this.leadership = leadership;
         this.quota = service.quotas().apply(context);
         this.work = new ReadWork(context.runtime());
     }
 
     /** Call on the connection's event loop. */
-    CompletableFuture<ReadKeysResponse> start(ClusterImage image, TopicImage topic, LeaderProof leadership) {
+    CompletableFuture<ReadKeysResponse> start(ClusterImage image, TopicImage topic) {
         run(() -> {
             if (request.keys().size() > INLINE_ITEMS || context.sizeBytes() > INLINE_REQUEST_BYTES) {
                 work.requireReader();
@@ -97,12 +105,17 @@ final class ReadKeysRound {
             if (leadership.isRecent().test(imageVersion)) {
                 capture(first);
             } else {
-                var unused = leadership
-                        .confirm(search.shards())
-                        .thenAccept(leads -> onReader(leads ? () -> capture(first) : this::rejectUnconfirmed));
+                confirmAndCapture(first);
             }
         });
         return response;
+    }
+
+    private void confirmAndCapture(Step then) {
+        confirmed = true;
+        var unused = leadership
+                .confirm(search.shards())
+                .thenAccept(leads -> onReader(leads ? () -> capture(then) : this::rejectUnconfirmed));
     }
 
     private void rejectUnconfirmed() {
@@ -158,6 +171,11 @@ final class ReadKeysRound {
 
     private void read() throws IOException {
         openShards();
+        if (!confirmed && search.isBehindPosition()) { // a replaced leader would report a false truncation
+            search.close();
+            confirmAndCapture(this::read);
+            return;
+        }
         if (batches == null) {
             maxBytes = reserve();
             batches = new BatchReads(search.keys(), work, maxBytes, this::admitLarge);

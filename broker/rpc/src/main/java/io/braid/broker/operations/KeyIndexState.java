@@ -50,6 +50,7 @@ public record KeyIndexState(OptionalInt percent) {
                 KeyQuery.NO_TIME,
                 Uuid.ZERO_UUID,
                 Map.of(),
+                Map.of(),
                 1,
                 1);
     }

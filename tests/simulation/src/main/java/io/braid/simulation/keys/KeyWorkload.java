@@ -287,6 +287,7 @@ public final class KeyWorkload implements Workload {
                 KeyQuery.NO_TIME,
                 Uuid.ZERO_UUID,
                 Map.of(),
+                Map.of(),
                 1,
                 1);
         requests.send(machine, request, ReadKeysResponse.class).ifPresent(response -> {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
-import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.KeySource.Found;
@@ -43,36 +42,24 @@ final class KeyReading {
     private final RecordDecoder decoder;
     private final ValueFormat format;
     private final ConcurrencyLimiter readings;
-    private final CursorEpochs epochs;
-    /** The parameter {@code from}, without its epochs. */
-    private final Optional<String> start;
 
     private long heldBytes;
 
     /** @param readings limits the reads that are not small */
-    KeyReading(Call call, Cluster cluster, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings) {
+    KeyReading(Call call, TopicImage topic, RecordDecoder decoder, ConcurrencyLimiter readings) {
         this.call = call;
         this.topic = topic;
         this.source = new KeySource(call);
         this.decoder = decoder;
         this.format = call.query().enumValue("as", ValueFormat.AUTO);
         this.readings = readings;
-        Optional<String[]> from = call.query().text("from").map(text -> text.split("~", 2));
-        this.start = from.map(parts -> parts[0]);
-        this.epochs = new CursorEpochs(
-                call.client(),
-                cluster,
-                topic,
-                from.filter(parts -> parts.length > 1)
-                        .map(parts -> Positions.parse(parts[1]))
-                        .orElse(Map.of()));
     }
 
     CompletableFuture<Response> history(byte[] key) {
         Query parameters = call.query();
         boolean backward = parameters.enumValue("direction", Direction.FORWARD) == Direction.BACKWARD;
         int limit = parameters.number("limit", HttpLimits.MAX_PAGE_ELEMENTS, 1, HttpLimits.MAX_PAGE_ELEMENTS);
-        String from = start.orElse(backward ? "latest" : "earliest");
+        String from = parameters.text("from").orElse(backward ? "latest" : "earliest");
         KeyQuery query = KeyQuery.history(topic.name(), key, limit).backward(backward);
         if (from.startsWith(LAST) || from.equals("latest")) {
             int count = from.equals("latest") ? 0 : lastCount(from, backward);
@@ -83,18 +70,11 @@ final class KeyReading {
             long nowMs = call.client().runtime().wallMs();
             query = query.fromTime(Math.max(0, Query.searchTime(from.substring(TIME.length()), nowMs)));
         } else if (!from.equals("earliest")) {
-            return resume(query, position(from, key));
+            query = query.from(position(from, key));
         } else if (backward) {
             throw HttpError.invalid("from=earliest has no earlier records; omit from, or omit direction=backward");
         }
         return page(query);
-    }
-
-    private CompletableFuture<Response> resume(KeyQuery query, KeyPosition from) {
-        return epochs.read(from.offsets(), offsets -> {
-            heldBytes = 0;
-            return page(query.from(new KeyPosition(from.topicId(), offsets)));
-        });
     }
 
     private CompletableFuture<Response> page(KeyQuery query) {
@@ -187,8 +167,10 @@ final class KeyReading {
         List<IndexedRecord> records = new ArrayList<>(
                 newest.records().subList(0, Math.min(count, newest.records().size())));
         Collections.reverse(records);
-        KeyPosition next = new KeyPosition(page.next().topicId(), end);
-        return new Found(new KeyPage(List.of(), next, false, page.pending(), false, page.version(), -1, -1), records);
+        KeyPosition next = page.next().at(end);
+        return new Found(
+                new KeyPage(List.of(), next, false, page.pending(), false, page.truncated(), page.version(), -1, -1),
+                records);
     }
 
     private Response history(byte[] key, Found found, boolean backward, int limit) {
@@ -201,9 +183,7 @@ final class KeyReading {
         }
         KeyPage page = found.page();
         boolean all = records.size() == found.records().size();
-        KeyPosition next = all
-                ? page.next()
-                : new KeyPosition(page.next().topicId(), found.positionAfter(records.size(), backward));
+        KeyPosition next = all ? page.next() : page.next().at(found.positionAfter(records.size(), backward));
         Optional<String> version = all || backward ? page.version().map(KeyVersion::toString) : Optional.empty();
         Response response = Response.json(out -> {
             out.writeStartObject();
@@ -212,10 +192,10 @@ final class KeyReading {
                 RecordJson.write(out, record, format);
             }
             out.writeEndArray();
-            out.writeStringField("cursor", next.toText(key) + epochs.suffix(next.offsets()));
+            out.writeStringField("cursor", next.toText(key));
             out.writeBooleanField("end", all && !page.more());
             writeState(out, version, page);
-            if (epochs.truncated()) {
+            if (page.truncated()) {
                 out.writeBooleanField("logTruncated", true);
             }
             out.writeEndObject();

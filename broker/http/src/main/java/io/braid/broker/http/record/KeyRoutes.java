@@ -88,7 +88,7 @@ record KeyRoutes(
     }
 
     private KeyReading reading(Call call, TopicImage topic) {
-        return new KeyReading(call, cluster, topic, RecordDecoder.of(call, schemas), readings);
+        return new KeyReading(call, topic, RecordDecoder.of(call, schemas), readings);
     }
 
     private CompletableFuture<Response> append(Call call) {

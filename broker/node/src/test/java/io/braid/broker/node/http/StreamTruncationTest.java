@@ -7,6 +7,7 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import io.braid.protocol.keys.KeyPosition;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,6 +74,9 @@ class StreamTruncationTest {
                 Node leader = cluster.await("lossy", any -> true).get(0).leader();
                 return leader != null && leader.id() == first;
             });
+            TestHttpClient winner = new TestHttpClient(cluster.node(first).adminAddress());
+            Waits.await("the report of the election")
+                    .until(() -> winner.get("/v1/overview").text().contains("BraidElectedWithoutLog"));
             append("replacement");
             for (String mode : List.of("false", "long-poll", "sse")) {
                 assertThat(http.get(STREAM + "?live=" + mode + "&offset=" + lostOffset)
@@ -108,6 +112,11 @@ class StreamTruncationTest {
                         .doesNotContain("warnings", "logTruncated", "kept");
             }
             assertThat(http.get(RECORDS + "?from=" + keptId + "999").text()).contains("LOG_TRUNCATED", "kept");
+            byte[] key = {'k'};
+            String[] history = keptPages.get(keptPages.size() - 1).split("=", 2);
+            KeyPosition kept = KeyPosition.parse(history[1], key);
+            String ofLaterEpoch = new KeyPosition(kept.topicId(), kept.offsets(), Map.of(0, 999)).toText(key);
+            assertThat(awaitPage(history[0] + "=" + ofLaterEpoch).text()).contains("logTruncated", "kept");
             for (String id : List.of(keptId, keptId + "&key=k", keptId.substring(0, keptId.indexOf('~')), "0:1")) {
                 assertThat(readUntil(follow(http, "lastEventId=" + id), "final"))
                         .contains("replacement")

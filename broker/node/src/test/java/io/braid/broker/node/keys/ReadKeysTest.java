@@ -511,7 +511,17 @@ class ReadKeysTest {
 
     private static ReadKeysRequest request(String topic, List<byte[]> keys, int broker) {
         return new ReadKeysRequest(
-                broker, topic, keys, -1, false, -1, Uuid.ZERO_UUID, Map.of(), Integer.MAX_VALUE, Integer.MAX_VALUE);
+                broker,
+                topic,
+                keys,
+                -1,
+                false,
+                -1,
+                Uuid.ZERO_UUID,
+                Map.of(),
+                Map.of(),
+                Integer.MAX_VALUE,
+                Integer.MAX_VALUE);
     }
 
     /** Repeats a request after the errors that clients retry, as when a merge replaces a segment during the read. */

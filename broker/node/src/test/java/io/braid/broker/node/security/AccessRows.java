@@ -887,6 +887,7 @@ final class AccessRows {
     }
 
     private static ReadKeysRequest readKeys(String topic, List<byte[]> keys) {
-        return new ReadKeysRequest(KeyApis.ANY_BROKER, topic, keys, -1, false, -1, Uuid.ZERO_UUID, Map.of(), 1, 1);
+        return new ReadKeysRequest(
+                KeyApis.ANY_BROKER, topic, keys, -1, false, -1, Uuid.ZERO_UUID, Map.of(), Map.of(), 1, 1);
     }
 }
