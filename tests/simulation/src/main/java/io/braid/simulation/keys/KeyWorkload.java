@@ -1,6 +1,7 @@
 package io.braid.simulation.keys;
 
 import io.braid.image.Relocation;
+import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.retention.ExpiryMarks;
@@ -269,12 +270,17 @@ public final class KeyWorkload implements Workload {
         for (KeyedTopic topic : List.copyOf(current.values())) {
             Optional<Integer> partition = Lag.of(topic).deposed().stream().findFirst();
             if (partition.isPresent()
-                    && cluster.image().shardOf(topic.image(), partition.get()).leader() != machine.id) {
+                    && isReplaceable(machine, cluster.image().shardOf(topic.image(), partition.get()))) {
                 requireRejection(machine, topic, partition.get());
                 break;
             }
         }
         return reconnect::run;
+    }
+
+    /** A fenced leader that is the only ISR member has no successor, so its reads omit nothing. */
+    private static boolean isReplaceable(Machine former, ShardImage shard) {
+        return shard.leader() != former.id && !shard.isr().equals(List.of(former.id));
     }
 
     private void requireRejection(Machine machine, KeyedTopic topic, int partition) throws InterruptedException {
