@@ -29,7 +29,6 @@ import picocli.CommandLine.Option;
 /** {@code braid perf archive erase}. It fails if a file has an erased key when the receipt is complete. */
 @Command(name = "erase", description = "Erase keys, count the rewrites, and measure their effect on a producer.")
 final class EraseCommand extends ArchiveBenchmark {
-    private static final String ERASED = "erased-customer-";
     private static final int RECORD_BYTES = 1024;
     private static final int PARTITIONS = 64;
     private static final int CUSTOMERS_PER_ERASED = 20;
@@ -50,11 +49,19 @@ final class EraseCommand extends ArchiveBenchmark {
     @Option(names = "--local", description = "Run without an object store.")
     private boolean local;
 
+    @Option(
+            names = "--rounds",
+            description = "Number of erasures, each of other keys. The first includes the JIT compilation.")
+    private int rounds = 3;
+
     private ArchiveNodes nodes;
     private Fleet live;
 
     @Override
     void measure(ResultLine line) throws Exception {
+        require(
+                rounds >= 1 && rounds < CUSTOMERS_PER_ERASED,
+                "--rounds " + rounds + " must be from 1 to " + (CUSTOMERS_PER_ERASED - 1));
         requireSpace(4 * gb * GB);
         line.put("keys", keys).put("gb", gb).put("rate", rate).put("local", local);
         onNodes(1, created -> {
@@ -71,8 +78,18 @@ final class EraseCommand extends ArchiveBenchmark {
                 nodes.awaitUploads();
             }
             nodes.awaitQuiet();
-            compare(topic, line);
+            p99MsDuring("warming up", 5 * rate, () -> TimeUnit.SECONDS.sleep(seconds));
+            for (int round = 1; round < rounds; round++) {
+                ResultLine earlier = new ResultLine("archive-erase").put("round", round);
+                compare(topic, keyPrefix(round), earlier);
+                print(earlier);
+            }
+            compare(topic, keyPrefix(rounds), line.put("round", rounds));
         });
+    }
+
+    private static String keyPrefix(long round) {
+        return "customer-of-round-" + round + "-";
     }
 
     private void fill(String topic) throws Exception {
@@ -82,9 +99,7 @@ final class EraseCommand extends ArchiveBenchmark {
         try (var producer = nodes.brokers().producer(Map.of())) {
             for (long i = 0; (double) i * RECORD_BYTES < gb * GB; i++) {
                 long customer = i % ((long) keys * CUSTOMERS_PER_ERASED);
-                String key = customer % CUSTOMERS_PER_ERASED == 0
-                        ? ERASED + customer / CUSTOMERS_PER_ERASED
-                        : "customer-" + customer;
+                String key = keyPrefix(customer % CUSTOMERS_PER_ERASED) + customer / CUSTOMERS_PER_ERASED;
                 var unused = producer.send(
                         new ProducerRecord<>(topic, key.getBytes(StandardCharsets.UTF_8), value),
                         (stored, error) -> failure.compareAndSet(null, error));
@@ -96,15 +111,14 @@ final class EraseCommand extends ArchiveBenchmark {
         }
     }
 
-    private void compare(String topic, ResultLine line) throws Exception {
-        p99MsDuring("warming up", 5 * rate, () -> TimeUnit.SECONDS.sleep(seconds));
+    private void compare(String topic, String prefix, ResultLine line) throws Exception {
         double aloneP99Ms = p99MsDuring("producing alone", rate, () -> TimeUnit.SECONDS.sleep(seconds));
-        long affected = filesWithErasedKeys();
+        long affected = filesWithKeys(prefix);
         NodeMetrics before = nodes.metrics();
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         long startNs = System.nanoTime();
-        double p99Ms = p99MsDuring("erasing", rate, () -> erase(http, topic));
+        double p99Ms = p99MsDuring("erasing", rate, () -> erase(http, topic, prefix));
         line.put("erasureSeconds", (System.nanoTime() - startNs) / 1e9);
         NodeMetrics after = nodes.metrics();
         ToLongFunction<String> increase = series -> after.value(series) - before.value(series);
@@ -122,7 +136,7 @@ final class EraseCommand extends ArchiveBenchmark {
                 .put("p99Ms", p99Ms)
                 .put("p99OfAlone", p99Ms / aloneP99Ms);
         nodes.steps().run("searching for the keys", 0, () -> {
-            long left = filesWithErasedKeys();
+            long left = filesWithKeys(prefix);
             if (left > 0) {
                 throw new IOException(left + " files have erased keys, although the receipt is complete");
             }
@@ -136,10 +150,10 @@ final class EraseCommand extends ArchiveBenchmark {
     }
 
     /** Uses HTTP, because the start of a command's JVM would delay the producer. The short deadline starts the rewrite immediately. */
-    private void erase(HttpClient http, String topic) throws IOException, InterruptedException {
+    private void erase(HttpClient http, String topic, String prefix) throws IOException, InterruptedException {
         String erasures = "http://" + nodes.cluster().admin(1) + "/v1/erasures";
         String body = IntStream.range(0, keys)
-                .mapToObj(key -> '"' + ERASED + key + '"')
+                .mapToObj(key -> '"' + prefix + key + '"')
                 .collect(Collectors.joining(",", "{\"topic\":\"" + topic + "\",\"deadline\":\"60s\",\"keys\":[", "]}"));
         HttpRequest request = HttpRequest.newBuilder(URI.create(erasures))
                 .header("Content-Type", "application/json")
@@ -164,11 +178,11 @@ final class EraseCommand extends ArchiveBenchmark {
     }
 
     /** Counts the segments and objects with erased keys, independently of the broker. Neither is compressed. */
-    private long filesWithErasedKeys() throws IOException {
+    private long filesWithKeys(String prefix) throws IOException {
         Process grep = new ProcessBuilder(
                         "grep",
                         "-rlsF",
-                        ERASED,
+                        prefix,
                         nodes.cluster().data(1).toString(),
                         nodes.store().toString())
                 .start();
