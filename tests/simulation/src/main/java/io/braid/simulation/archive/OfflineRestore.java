@@ -17,8 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
 
 /** Builds a new cluster from a copy of the store. If that copy is damaged, the restore must name every record that it omits. */
 final class OfflineRestore {
@@ -29,6 +35,7 @@ final class OfflineRestore {
     private final Point point;
     private final List<Write> owed;
     private final Bucket copy;
+    private boolean lostTransactionState;
 
     OfflineRestore(Cluster source, Bucket bucket, Point point, List<Write> owed) throws StoreException {
         this.source = source;
@@ -69,6 +76,9 @@ final class OfflineRestore {
                 .toList();
         world.await("the offline restore", () -> commands.stream().noneMatch(SimProcess::isAlive));
         target.start();
+        if (lostTransactionState) {
+            world.await("the hanging transactions", () -> abortHanging(target));
+        }
         new CopyReader(target, source.ledger, "").require(owed);
         new KeyAudit(target).verify("app.", "keyed.");
         world.tally.count(partial ? "partial offline restores" : "offline restores");
@@ -76,11 +86,47 @@ final class OfflineRestore {
         target.machines.forEach(Machine::kill);
     }
 
+    /** Aborts the transactions that no coordinator will end, as the restore tells its operator to. Returns false to be repeated. */
+    private boolean abortHanging(Cluster target) throws InterruptedException {
+        Admin admin = target.admin();
+        try {
+            if (admin.listTransactions().all().get().stream()
+                    .anyMatch(one -> one.state().name().matches("ONGOING|PREPARE.*"))) {
+                return false;
+            }
+            for (TopicPartition partition : owed.stream()
+                    .map(write -> new TopicPartition(write.topic.name, write.partition))
+                    .distinct()
+                    .toList()) {
+                for (ProducerState producer : admin.describeProducers(List.of(partition))
+                        .partitionResult(partition)
+                        .get()
+                        .activeProducers()) {
+                    if (producer.currentTransactionStartOffset().isPresent()) {
+                        source.world.log("abort the hanging transaction of " + producer + " in " + partition);
+                        admin.abortTransaction(new AbortTransactionSpec(
+                                        partition,
+                                        producer.producerId(),
+                                        (short) producer.producerEpoch(),
+                                        producer.coordinatorEpoch().orElse(0)))
+                                .all()
+                                .get();
+                    }
+                }
+            }
+            return true;
+        } catch (ExecutionException e) {
+            source.world.log("cannot abort the hanging transactions yet: " + e.getCause());
+            return false;
+        }
+    }
+
     private void onMissing(String line) {
         source.world.log(line);
         Matcher range = MISSING.matcher(line);
         source.world.check(
                 range.matches() && !copy.damaged.isEmpty(), "an intact restore point omits nothing", () -> line);
+        lostTransactionState |= range.group(1).equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
         long last = range.group(4).equals("end") ? Long.MAX_VALUE : Long.parseLong(range.group(4));
         owed.removeIf(write -> write.topic.name.equals(range.group(1))
                 && write.partition == Integer.parseInt(range.group(2))

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Restores one node. Every node derives the same metadata from the {@link RestorePlan} and installs its own replicas,
@@ -190,9 +191,16 @@ public record NodeRestore(
                 new TopicConfigs(config.values()), config.node().nodeId());
         for (int i = 0; i < shards.size(); i++) {
             ShardBackup shard = shards.get(i);
-            new ReplicaRestore(runtime, disk, archive, image, settings, shard, directories.log(i))
-                    .run(options.partial())
-                    .forEach(options.missing());
+            List<String> missing = new ReplicaRestore(
+                            runtime, disk, archive, image, settings, shard, directories.log(i))
+                    .run(options.partial());
+            missing.forEach(options.missing());
+            if (missing.stream().anyMatch(line -> line.contains("=" + Topic.TRANSACTION_STATE_TOPIC_NAME + " "))) {
+                options.warnings()
+                        .accept(
+                                "the coordinators have lost transaction state, so a transaction that was unfinished at the restore point"
+                                        + " can be aborted, or block read_committed consumers; find those with kafka-transactions.sh find-hanging, and abort them");
+            }
             advance.accept(shard.storedBytes() - shard.archivedBytes());
         }
     }
