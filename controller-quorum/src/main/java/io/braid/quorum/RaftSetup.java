@@ -190,10 +190,11 @@ final class RaftSetup {
         // After stepping down, a leader waits as long as the followers do before it starts an election.
         // The default can leave a majority without a leader for 10 s. Ratis also steps down after a JVM pause of this
         // length,
-        // which is useless without a Raft port. A sole voter with a port needs the short wait, because other voters can
-        // join it.
+        // which does not help a sole voter. With a Raft port, its wait must still end, because other voters can join
+        // it.
+        Duration soleVoterWait = config.networked() ? Duration.ofSeconds(10) : NEVER;
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-                p, duration(config.networked() ? config.electionTimeoutMin() : NEVER));
+                p, duration(alone ? soleVoterWait : config.electionTimeoutMin()));
         // A silent new voter blocks other membership changes for this long.
         RaftServerConfigKeys.setStagingTimeout(p, duration(Duration.ofSeconds(20)));
         // Allows growing from one voter to two, where the old voter alone is no longer a majority.

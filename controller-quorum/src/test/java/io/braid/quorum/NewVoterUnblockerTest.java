@@ -18,6 +18,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class NewVoterUnblockerTest {
     }
 
     @Test
+    @Tag("integration")
     void formerSoleVoterStartsAnElectionAfterLosingItsMajority() throws Exception {
         try (TestQuorum quorum = new TestQuorum(directory, 1).startAll()) {
             QuorumNode first = quorum.leader().node();
