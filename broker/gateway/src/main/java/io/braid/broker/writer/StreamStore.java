@@ -31,7 +31,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  */
 public final class StreamStore {
     private static final int MAX_CREATE_ATTEMPTS = 4;
-    private static final long DELETION_WAIT_MS = 2_000;
+    private static final long DELETION_WAIT_MS = 10_000;
     private static final long DELETION_POLL_MS = 10;
 
     /** The protocol's clients send a batch only once it exceeds 1 MiB, which is Kafka's default limit. */
@@ -218,7 +218,7 @@ public final class StreamStore {
                 : denied(AclOperation.DELETE, name);
     }
 
-    /** Waits briefly until the leader knows of a deletion. No node can serve the stream after that. A timeout fails the request. */
+    /** Waits until the leader knows of a deletion. No node can serve the stream after that. A timeout fails the request. */
     private CompletableFuture<Boolean> awaitLeader(Sender from, TopicImage deleted, boolean result) {
         CompletableFuture<Boolean> done =
                 metadata.runtime().completeOnTimeout(new CompletableFuture<>(), false, DELETION_WAIT_MS);
