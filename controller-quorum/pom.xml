@@ -10,7 +10,7 @@
   <name>Braid :: controller-quorum</name>
 
   <properties>
-    <braid.test.integrationForks>6</braid.test.integrationForks>
+    <braid.test.integrationForks>4</braid.test.integrationForks>
   </properties>
 
   <dependencies>
