@@ -79,6 +79,7 @@ class MovesTest {
         assertThat(shard().leader()).isEqualTo(4);
         assertThat(shard().leaderEpoch()).isEqualTo(epoch + 1);
         assertThat(shard().isr()).containsExactlyInAnyOrder(2, 3, 4);
+        assertThat(UncleanElections.count(controller.image(), 4)).isZero();
         assertThat(result.value()).isEqualTo(shard().version());
     }
 

@@ -50,6 +50,7 @@ class KeyReaderTest {
                         .page();
                 found.addAll(page.records());
 
+                assertThat(page.next().epochs()).isEqualTo(Map.of(0, 3, 1, 3, 2, 3));
                 assertThat(page.records()).hasSizeLessThanOrEqualTo(query.maxRecords());
                 assertThat(page.records().size() == 1 || bytes(page) <= query.maxBytes())
                         .isTrue();

@@ -14,12 +14,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,12 +38,18 @@ class StreamTruncationTest {
         try (TestCluster<TestNode> cluster =
                         TestCluster.inThisJvm(data, 3, "stream.listener", "127.0.0.1:0", "shards.per.pool", "3");
                 Admin admin = cluster.node(3).admin()) {
-            admin.createTopics(List.of(new NewTopic("lossy", Map.of(0, List.of(1, 2)))
-                            .configs(Map.of("min.insync.replicas", "1", "key.index", "true"))))
+            Map<String, String> configs = Map.of("min.insync.replicas", "1", "key.index", "true");
+            Map<Integer, List<Integer>> many = IntStream.rangeClosed(0, KeyPosition.NARROW_PARTITIONS)
+                    .boxed()
+                    .collect(Collectors.toMap(partition -> partition, partition -> List.of(1, 2)));
+            admin.createTopics(List.of(
+                            new NewTopic("lossy", Map.of(0, List.of(1, 2))).configs(configs),
+                            new NewTopic("many", many).configs(configs)))
                     .all()
                     .get();
             cluster.awaitLatestMetadata();
             cluster.awaitInSync("lossy", 2);
+            cluster.awaitInSync("many", 2);
             http = new TestHttpClient(cluster.node(3).streamAddress());
             Iterator<String> live = follow(http, "");
             append("kept");
@@ -64,12 +70,15 @@ class StreamTruncationTest {
             readUntil(polling, "lost");
             String lostOffset = http.get(STREAM + "?offset=now").header(NEXT);
 
+            assertThat(http.post("/v1/topics/many/records", "{'key':'k','value':'lost'}")
+                            .status())
+                    .isEqualTo(200);
+            String afterOnlyRecord =
+                    awaitPage("/v1/topics/many/keys/k").json().get("cursor").asText();
             cluster.stop(3 - first);
             cluster.start(first);
             Waits.await("the election").ignoreExceptions().until(() -> {
-                admin.electLeaders(ElectionType.UNCLEAN, Set.of(new TopicPartition("lossy", 0)))
-                        .partitions()
-                        .get();
+                admin.electLeaders(ElectionType.UNCLEAN, null).partitions().get();
                 // The election may need another attempt, so this must not wait for a leader.
                 Node leader = cluster.await("lossy", any -> true).get(0).leader();
                 return leader != null && leader.id() == first;
@@ -105,6 +114,10 @@ class StreamTruncationTest {
                         .contains("replacement")
                         .doesNotContain("kept");
             }
+            assertThat(awaitPage("/v1/topics/many/keys/k?from=" + afterOnlyRecord)
+                            .text())
+                    .as("a partition that the index no longer names")
+                    .contains("logTruncated");
             for (String page : keptPages) {
                 assertThat(awaitPage(page).text())
                         .as(page)
