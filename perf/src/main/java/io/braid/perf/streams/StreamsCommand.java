@@ -65,6 +65,12 @@ public final class StreamsCommand extends PerfCommand {
             description = "The launcher of an earlier release; perf/regression.sh --fetch prints one.")
     private Optional<Path> release = Optional.empty();
 
+    @Option(
+            names = "--build",
+            paramLabel = "NAME=FILE",
+            description = "The launcher of another build, for fan-out, appends and creations; repeatable.")
+    private Map<String, Path> builds = new LinkedHashMap<>();
+
     @Option(names = "--connections", paramLabel = "N", description = "Readers or writers (default: by scenario).")
     private Optional<Integer> connections = Optional.empty();
 
@@ -140,6 +146,9 @@ public final class StreamsCommand extends PerfCommand {
                 perConnection == 1
                         || (perConnection > 1 && List.of("topics", "keys").containsAll(scenarios)),
                 "--per-connection must be at least 1, and applies only to topics and keys");
+        require(
+                builds.isEmpty() || List.of("fan-out", "appends", "creations").containsAll(scenarios),
+                "--build applies only to fan-out, appends and creations");
         require(warmUpSeconds >= 0, "--warm-up must be at least 0, but is " + warmUpSeconds);
         loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
         directory = Files.createTempDirectory("braid-streams");
@@ -196,7 +205,9 @@ public final class StreamsCommand extends PerfCommand {
                 ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
         List<Case> cases = new ArrayList<>();
         for (StreamServer server : braidAndPeer()) {
-            int used = cases.isEmpty() ? streams : (int) Math.min(streams, Math.max(1, files - count - SPARE_FILES));
+            int used = server.listener() == Ports.STREAM
+                    ? streams
+                    : (int) Math.min(streams, Math.max(1, files - count - SPARE_FILES));
             log("creating " + used + " streams on " + server.name());
             StreamLoad load = load(server, StreamApi.DURABLE).withStreams(used);
             cases.add(new Case(server.name(), (line, time) -> load.append(line, time, count)));
@@ -206,8 +217,16 @@ public final class StreamsCommand extends PerfCommand {
 
     private void creations() throws IOException, InterruptedException {
         StreamServer braid = braid(1);
-        List<Case> cases = new ArrayList<>(
-                List.of(creating("durable", braid, StreamApi.DURABLE), creating("records", braid, StreamApi.RECORDS)));
+        StreamLoad durable = load(braid, StreamApi.DURABLE).withStreams(1);
+        int writers = connections.orElse(100);
+        List<Case> cases = new ArrayList<>(List.of(
+                new Case("durable", (line, time) -> durable.create(line, time, writers)),
+                // Every creation includes an append, so this case is an upper bound.
+                new Case("existing", (line, time) -> durable.append(line, time, writers)),
+                creating("records", braid, StreamApi.RECORDS)));
+        for (StreamServer build : otherBuilds()) {
+            cases.add(creating(build.name(), build, StreamApi.DURABLE));
+        }
         if (release.isPresent()) {
             StreamServer old = started(StreamServer.braid("release", setup(release.get(), 1), Ports.ADMIN));
             cases.add(creating("release", old, StreamApi.RECORDS));
@@ -290,12 +309,21 @@ public final class StreamsCommand extends PerfCommand {
     }
 
     private List<StreamServer> braidAndPeer() throws IOException, InterruptedException {
-        List<StreamServer> both = new ArrayList<>(List.of(braid(1)));
+        List<StreamServer> all = new ArrayList<>(List.of(braid(1)));
+        all.addAll(otherBuilds());
         if (peer.isPresent()) {
             boolean fsync = settings.getOrDefault("flush", "").equals("group");
-            both.add(started(StreamServer.peer(peer.get(), Files.createTempDirectory(directory, "peer"), fsync)));
+            all.add(started(StreamServer.peer(peer.get(), Files.createTempDirectory(directory, "peer"), fsync)));
         }
-        return both;
+        return all;
+    }
+
+    private List<StreamServer> otherBuilds() throws IOException, InterruptedException {
+        List<StreamServer> others = new ArrayList<>();
+        for (Map.Entry<String, Path> build : builds.entrySet()) {
+            others.add(started(StreamServer.braid(build.getKey(), setup(build.getValue(), 1), Ports.STREAM)));
+        }
+        return others;
     }
 
     private StreamServer braid(int nodes) throws IOException, InterruptedException {
