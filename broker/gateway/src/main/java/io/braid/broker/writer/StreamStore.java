@@ -244,7 +244,8 @@ public final class StreamStore {
             return;
         }
         var unused = writer.isKnownTo(node.broker(leader), from, deleted.id()).whenComplete((known, failure) -> {
-            if (failure == null && known) {
+            // A leader that this node cannot reach may still serve other clients.
+            if (failure != null || known) {
                 var unusedTimer = from.loop()
                         .schedule(() -> pollLeader(from, deleted, done), DELETION_POLL_MS, TimeUnit.MILLISECONDS);
             } else {
