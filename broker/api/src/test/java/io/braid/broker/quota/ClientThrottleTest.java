@@ -49,6 +49,8 @@ class ClientThrottleTest {
     private long version;
     private final QuotaAccounts accounts =
             new QuotaAccounts(() -> nowMs * 1_000_000, (holder, quota, amount, rate, waitMs) -> {});
+    private final HolderQuotas holders = new HolderQuotas(
+            accounts, new HolderQuotas.Budget("topics", 1_000), new HolderQuotas.Budget("bytes", 1_000_000));
     private final ClientThrottle throttle = new ClientThrottle(
             HandlerTable.builder()
                     .kafka(ApiKeys.PRODUCE, this::produce)
@@ -76,6 +78,38 @@ class ClientThrottleTest {
         assertThat(client.isMuted()).isTrue();
         advance(200);
         assertThat(client.isMuted()).isFalse();
+    }
+
+    @Test
+    void tokenHolderGetsAQuarterOfItsIssuersProduceRate() {
+        quota("producer_byte_rate", 4_000);
+        assertThat(holder("first").tryWrite(3_000)).isEmpty();
+
+        var excess = holder("first").tryWrite(1).orElseThrow();
+        assertThat(excess.message()).contains("25% of its issuer's producer_byte_rate");
+        assertThat(excess.waitMs()).isEqualTo(2_000);
+        assertThat(holder("second").tryWrite(1)).isEmpty();
+        advance(2_001);
+        assertThat(holder("first").tryWrite(1)).isEmpty();
+    }
+
+    @Test
+    void tokenHolderGetsAQuarterOfItsIssuersMutationRate() {
+        quota("controller_mutation_rate", 4);
+        for (int i = 0; i < 12; i++) { // the burst of 11 s, and the request that exceeds it
+            assertThat(holder("first").tryChangeTopic()).isEmpty();
+        }
+
+        var excess = holder("first").tryChangeTopic().orElseThrow();
+        assertThat(excess.message()).contains("25% of its issuer's controller_mutation_rate");
+        assertThat(excess.waitMs()).isEqualTo(1_000);
+        assertThat(holder("second").tryChangeTopic()).isEmpty();
+        advance(1_001);
+        assertThat(holder("first").tryChangeTopic()).isEmpty();
+    }
+
+    private HolderQuotas.Holder holder(String name) {
+        return holders.of("issuer", "http", name);
     }
 
     @Test
