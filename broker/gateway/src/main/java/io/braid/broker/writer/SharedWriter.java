@@ -102,14 +102,14 @@ public final class SharedWriter {
         });
     }
 
-    /** Returns whether a broker's metadata has a topic. Must be called on the sender's loop. */
+    /** Returns whether a broker's metadata may have a topic. Must be called on the sender's loop. */
     CompletableFuture<Boolean> isKnownTo(RequestHandler broker, Sender from, Uuid topicId) {
         MetadataRequestData request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(false)
                 .setTopics(List.of(new MetadataRequestTopic().setName(null).setTopicId(topicId)));
         return requests.send(broker, from, request, METADATA_VERSION, 0)
                 .thenApply(reply -> ((MetadataResponseData) reply.body())
-                        .topics().stream().anyMatch(topic -> topic.errorCode() == Errors.NONE.code()));
+                        .topics().stream().anyMatch(topic -> topic.errorCode() != Errors.UNKNOWN_TOPIC_ID.code()));
     }
 
     /**

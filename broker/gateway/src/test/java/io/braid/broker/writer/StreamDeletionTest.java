@@ -64,6 +64,13 @@ class StreamDeletionTest implements MetadataSource, StreamStore.Node {
     }
 
     @Test
+    void takesNoOtherErrorForAConfirmation() {
+        atLeader = Errors.TOPIC_AUTHORIZATION_FAILED;
+        advance(100);
+        assertThat(deletion).isNotDone();
+    }
+
+    @Test
     void succeedsOnceAnUnreachableBrokerNoLongerLeads() {
         reachable = false;
         advance(100);
