@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
@@ -21,11 +20,6 @@ final class CreationQueue {
     private static final int VERSION = 4;
 
     private static final int MAX_TOPICS = 1000;
-
-    /** A Raft entry costs far more than each of its topics, so the request after a busy one waits for more of them. */
-    private static final int BUSY_TOPICS = 4;
-
-    private static final int LINGER_MS = 3;
 
     private final Requests requests;
 
@@ -73,6 +67,8 @@ final class CreationQueue {
         }
         var unused = requests.send(
                         new Sender(sent.get(0).from().caller(), from.loop(), from.throttle()), request, VERSION, 0)
+                // The next request precedes the first appends to these topics, so that the quorum works meanwhile.
+                .whenComplete((reply, failure) -> from.loop().execute(() -> sendNext(from)))
                 .thenAccept(reply -> {
                     distinct.forEach(pending -> pending.result().complete(resultOf(pending, reply)));
                     repeated.forEach(pending -> completeRepeated(pending, resultOf(pending, reply)));
@@ -81,11 +77,6 @@ final class CreationQueue {
                     if (failure != null) {
                         sent.forEach(pending -> pending.result().completeExceptionally(failure));
                     }
-                    var unusedTimer = from.loop()
-                            .schedule(
-                                    () -> sendNext(from),
-                                    sent.size() < BUSY_TOPICS ? 0 : LINGER_MS,
-                                    TimeUnit.MILLISECONDS);
                 });
     }
 

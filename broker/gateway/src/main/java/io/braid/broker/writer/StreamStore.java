@@ -11,12 +11,14 @@ import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
 import io.braid.protocol.stream.StreamStatus.Outcome;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -26,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * The operations on streams. A stream is a topic with one partition, whose leader decides every append, so this class has no state.
+ * The operations on streams. A stream is a topic with one partition, whose leader decides every append, so this class keeps nothing about it.
  * Call each method on the sender's loop. Futures complete there, and fail with Kafka's exceptions.
  */
 public final class StreamStore {
@@ -42,6 +44,7 @@ public final class StreamStore {
     private final Authorizer authorizer;
     private final Executor topicReaders;
     private final Node node;
+    private final Map<EventExecutor, TopicLookups> lookups = new ConcurrentHashMap<>();
 
     /** The services of the node that are outside this module. Thread-safe. */
     public interface Node {
@@ -88,10 +91,11 @@ public final class StreamStore {
 
     private CompletableFuture<Optional<TopicImage>> lookUp(Sender from, String name) {
         ClusterImage image = metadata.image();
-        return !image.hasTopicFiles() || image.isTopicInMemory(name)
-                ? CompletableFuture.completedFuture(image.topic(name)).thenApply(StreamStore::requireStream)
-                : CompletableFuture.supplyAsync(() -> image.topic(name), topicReaders)
-                        .thenApplyAsync(StreamStore::requireStream, from.loop());
+        CompletableFuture<Optional<TopicImage>> topic = image.isTopicInMemory(name)
+                ? CompletableFuture.completedFuture(image.topic(name))
+                : lookups.computeIfAbsent(from.loop(), loop -> new TopicLookups(loop, topicReaders))
+                        .add(image, name);
+        return topic.thenApply(StreamStore::requireStream);
     }
 
     private static Optional<TopicImage> requireStream(Optional<TopicImage> found) {

@@ -128,6 +128,27 @@ class SharedWriterTest {
         assertThat(created).map(CompletableFuture::join).containsExactly(true, true, false);
     }
 
+    @Test
+    void creationsThatWaitedAreSentWithoutADelayEvenAfterAFailure() {
+        var first = Stream.of("a", "b", "c", "d")
+                .map(name -> writer.create(sender("127.0.0.1"), name, Map.of()))
+                .toList();
+        channel.runPendingTasks();
+        var waiting = writer.create(sender("127.0.0.1"), "e", Map.of());
+        channel.runPendingTasks();
+        assertThat(sent).hasSize(1);
+
+        channel.freezeTime();
+        sent.remove(0).close("no controller");
+        channel.runPendingTasks();
+
+        assertThat(first).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(waiting).isNotDone();
+        assertThat(((CreateTopicsRequestData) sent.get(0).body()).topics())
+                .map(CreateTopicsRequestData.CreatableTopic::name)
+                .containsExactly("e");
+    }
+
     private Sender sender(String host) {
         return new Sender(
                 new Caller(Principal.ANONYMOUS, "HTTP", new InetSocketAddress(host, 1), "http"),
