@@ -218,11 +218,10 @@ public final class StreamsCommand extends PerfCommand {
     private void creations() throws IOException, InterruptedException {
         StreamServer braid = braid(1);
         StreamLoad durable = load(braid, StreamApi.DURABLE).withStreams(1);
-        int writers = connections.orElse(100);
         List<Case> cases = new ArrayList<>(List.of(
-                new Case("durable", (line, time) -> durable.create(line, time, writers)),
+                new Case("durable", (line, time) -> durable.create(line, time, creators())),
                 // Every creation includes an append, so this case is an upper bound.
-                new Case("existing", (line, time) -> durable.append(line, time, writers)),
+                new Case("existing", (line, time) -> durable.append(line, time, creators())),
                 creating("records", braid, StreamApi.RECORDS)));
         for (StreamServer build : otherBuilds()) {
             cases.add(creating(build.name(), build, StreamApi.DURABLE));
@@ -236,7 +235,11 @@ public final class StreamsCommand extends PerfCommand {
 
     private Case creating(String name, StreamServer server, StreamApi api) {
         StreamLoad load = load(server, api);
-        return new Case(name, (line, time) -> load.create(line, time, connections.orElse(100)));
+        return new Case(name, (line, time) -> load.create(line, time, creators()));
+    }
+
+    private int creators() {
+        return connections.orElse(100);
     }
 
     private void failover() throws IOException, InterruptedException {
