@@ -32,6 +32,10 @@ final class EraseCommand extends ArchiveBenchmark {
     private static final int RECORD_BYTES = 1024;
     private static final int PARTITIONS = 64;
     private static final int CUSTOMERS_PER_ERASED = 20;
+
+    /** A poll costs the client and the broker several milliseconds, so frequent polls would determine the p99. */
+    private static final long POLL_MS = 3_000;
+
     private static final Pattern RECEIPT = Pattern.compile("\"erasure\":\"(\\w+)\",\"state\":\"(\\w+)\"");
 
     @Option(names = "--keys", description = "Number of keys to erase. They have 5%% of the records.")
@@ -54,6 +58,8 @@ final class EraseCommand extends ArchiveBenchmark {
             description = "Number of erasures, each of other keys. The first includes the JIT compilation.")
     private int rounds = 3;
 
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private ArchiveNodes nodes;
     private Fleet live;
 
@@ -115,10 +121,8 @@ final class EraseCommand extends ArchiveBenchmark {
         double aloneP99Ms = p99MsDuring("producing alone", rate, () -> TimeUnit.SECONDS.sleep(seconds));
         long affected = filesWithKeys(prefix);
         NodeMetrics before = nodes.metrics();
-        HttpClient http =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         long startNs = System.nanoTime();
-        double p99Ms = p99MsDuring("erasing", rate, () -> erase(http, topic, prefix));
+        double p99Ms = p99MsDuring("erasing", rate, () -> erase(topic, prefix));
         line.put("erasureSeconds", (System.nanoTime() - startNs) / 1e9);
         NodeMetrics after = nodes.metrics();
         ToLongFunction<String> increase = series -> after.value(series) - before.value(series);
@@ -150,7 +154,7 @@ final class EraseCommand extends ArchiveBenchmark {
     }
 
     /** Uses HTTP, because the start of a command's JVM would delay the producer. The short deadline starts the rewrite immediately. */
-    private void erase(HttpClient http, String topic, String prefix) throws IOException, InterruptedException {
+    private void erase(String topic, String prefix) throws IOException, InterruptedException {
         String erasures = "http://" + nodes.cluster().admin(1) + "/v1/erasures";
         String body = IntStream.range(0, keys)
                 .mapToObj(key -> '"' + prefix + key + '"')
@@ -173,7 +177,7 @@ final class EraseCommand extends ArchiveBenchmark {
             }
             request = HttpRequest.newBuilder(URI.create(erasures + "/" + receipt.group(1)))
                     .build();
-            Thread.sleep(ArchiveNodes.POLL_MS);
+            Thread.sleep(POLL_MS);
         }
     }
 
