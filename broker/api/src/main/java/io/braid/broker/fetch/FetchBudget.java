@@ -57,10 +57,13 @@ public final class FetchBudget {
     }
 
     /**
-     * Reserves up to {@code wanted} bytes and returns the amount, which the caller must pass to {@link #release} later.
+     * Reserves up to {@code limit} bytes and returns the amount, which the caller must pass to {@link #release} later.
      * The first {@link #SMALL_RESPONSE_BYTES} are granted even if the budget is exhausted.
+     *
+     * @param limit may be negative, because clients choose it
      */
-    public int reserve(int wanted) {
+    public int reserve(int limit) {
+        int wanted = Math.max(0, limit);
         while (true) {
             long now = held.get();
             int granted = (int) Math.min(wanted, Math.max(available(now), Math.min(wanted, SMALL_RESPONSE_BYTES)));

@@ -132,7 +132,7 @@ final class FetchReader {
         long bytes = 0;
         for (FetchPartition p : partitions) {
             if (p.hasDataToRead()) {
-                bytes += p.maxBytes();
+                bytes += Math.max(0, p.maxBytes());
             }
         }
         return bytes;

@@ -19,6 +19,13 @@ class FetchBudgetTest {
     }
 
     @Test
+    void negativeLimitReservesNothing() {
+        FetchBudget budget = new FetchBudget(10 * SMALL, true);
+        assertThat(budget.reserve(Integer.MIN_VALUE)).isZero();
+        assertThat(budget.heldBytes()).isZero();
+    }
+
+    @Test
     void exhaustedBudgetExcludesOnlyConnectionsWithUnreadResponses() {
         FetchBudget budget = new FetchBudget(10 * SMALL);
         FetchBudget stalled = budget.forConnection(Principal.ANONYMOUS);
