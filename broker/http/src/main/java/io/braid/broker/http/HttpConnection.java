@@ -276,6 +276,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             reject(next.decoderResult().cause());
         } else if (next instanceof HttpRequest head) {
             start(head);
+        } else if (current == null) { // Netty takes HTTP/2 headers without a method for trailers
+            reject(HttpResponseStatus.BAD_REQUEST, "malformed HTTP request");
         } else if (next instanceof HttpContent content) {
             current.onContent(content);
         }

@@ -66,7 +66,10 @@ class StreamServerTest {
 
     /** Opens an HTTP/2 connection with prior knowledge, and sends GET requests. It does not acknowledge the server's settings. */
     private Socket sendHttp2(String path, int requests) throws IOException {
-        String headers = "\202\206\1\1x\4" + (char) path.length() + path;
+        return sendHeaders("\202\206\1\1x\4" + (char) path.length() + path, requests);
+    }
+
+    private Socket sendHeaders(String headers, int requests) throws IOException {
         StringBuilder frames = new StringBuilder("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
         for (int id = 1; id < 2 * requests; id += 2) {
             frames.append(
@@ -82,6 +85,13 @@ class StreamServerTest {
             assertThat(next).isNotNegative();
             text.append((char) next);
         }
+    }
+
+    @Test
+    void http2RequestWithoutAMethodIsMalformed() throws Exception {
+        readUntil(sendHeaders("\206\1\1x\204", 1), "malformed HTTP request");
+
+        assertThat(exchanges).isEmpty();
     }
 
     @Test
