@@ -30,6 +30,7 @@ class FuzzTest {
                 "GET /v1/topics/{topic}/records",
                 "POST /v1/stream",
                 "GET /v1/stream",
+                "HTTP/2",
                 "configuration file")) {
             assertTrue(
                     fuzzer.coverage().accepted(target) > 0,

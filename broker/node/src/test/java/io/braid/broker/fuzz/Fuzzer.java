@@ -86,6 +86,7 @@ final class Fuzzer {
                         case 18, 19 -> {
                             files.run(choices);
                             http.stream(new Choices(seed, number));
+                            http.http2(new Choices(seed, number));
                         }
                         default -> kafka.single(choices, number / 20 * 10 + slot);
                     }

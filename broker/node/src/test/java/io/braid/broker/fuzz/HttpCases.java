@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.BraidNode;
+import io.netty.handler.codec.http2.Http2Exception;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -69,9 +70,7 @@ final class HttpCases {
 
     /** Sends one data request to {@code stream.listener}, and then the requests of one Durable Stream's life. */
     void stream(Choices choices) throws IOException, GeneralSecurityException {
-        Operation operation = choices.pick(operations.stream()
-                .filter(one -> DATA_ROUTE.matcher(one.route()).matches())
-                .toList());
+        Operation operation = dataOperation(choices);
         send(
                 choices,
                 node.streamPort(),
@@ -84,6 +83,51 @@ final class HttpCases {
             Matcher next = NEXT_OFFSET.matcher(send(choices, node.streamPort(), method + " /v1/stream", request));
             offset = next.find() ? next.group(1) : offset;
         }
+    }
+
+    /** Sends concurrent requests to {@code stream.listener} on one HTTP/2 connection, half of the time with odd frames. */
+    void http2(Choices choices) throws IOException, GeneralSecurityException {
+        Http2Session session = new Http2Session(choices);
+        String stream = User.PREFIX.replace('.', '/') + "multiplexed" + choices.below(5);
+        for (int left = choices.between(1, 6); left > 0; left--) {
+            Operation operation = dataOperation(choices);
+            session.add(
+                    choices.oneIn(3)
+                            ? withToken(choices).next(operation.method(), operation.route())
+                            : withToken(choices)
+                                    .durable(choices.pick("PUT", "POST", "GET", "HEAD", "DELETE"), stream, "-1"));
+        }
+        int disturbances = choices.oneIn(2) ? choices.size(6) : 0;
+        for (int i = 0; i < disturbances; i++) {
+            session.disturb();
+        }
+        byte[] bytes = session.bytes();
+        findings.onInput(() -> new String(bytes, ISO_8859_1));
+        try (Socket socket = FuzzedNode.connect(node.streamPort())) {
+            try {
+                socket.setSoTimeout((int) (disturbances > 0 ? SHORT_WAIT : FuzzedNode.TIMEOUT).toMillis());
+                socket.getOutputStream().write(bytes);
+                session.readResponses(socket.getInputStream());
+            } catch (SocketTimeoutException e) {
+                if (disturbances == 0) {
+                    findings.add("an HTTP/2 request got no response", "");
+                }
+            } catch (Http2Exception e) {
+                findings.add("an HTTP/2 response is unreadable", e);
+            } catch (IOException expected) {
+                // The node closes the connection after a violation of the protocol.
+            }
+        }
+        if (session.statuses().contains("500")) {
+            findings.add("an HTTP/2 request returned status 500", "");
+        }
+        session.statuses().forEach(status -> coverage.add("HTTP/2", status.startsWith("2")));
+    }
+
+    private Operation dataOperation(Choices choices) {
+        return choices.pick(operations.stream()
+                .filter(one -> DATA_ROUTE.matcher(one.route()).matches())
+                .toList());
     }
 
     private HttpRequests withToken(Choices choices) throws GeneralSecurityException {
