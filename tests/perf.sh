@@ -151,7 +151,7 @@ check "archive size" '0 < x["storedBytes"] < x["producedBytes"]' \
   archive size --partitions 2000 --heap 256m --set remote.storage.upload.interval.ms=1000
 check "archive restore" '0 < x["downloadedPercent"] < 20' archive restore --topics 2000 --records 2 --heap 256m
 check "archive erase" 'x["good"] and 0 < x["rewritesPerSegment"] <= 1 and x["writtenBytes"] > 0 and x["p99OfAlone"] > 0' \
-  archive erase --rounds 1 --gb 0.01 --keys 100 --rate 100 --seconds 1 --heap 256m --set shards.per.pool=2
+  archive erase --deadline 60 --rounds 1 --gb 0.01 --keys 100 --rate 100 --seconds 1 --heap 256m --set shards.per.pool=2
 check "archive replace" 'x["shards"] > 0 and x["tailBytes"] > 0 and x["timeOfLocal"] > 0 and x["archiveDiskBytes"] < x["localDiskBytes"]' \
   archive replace --gb 0.2 --tail-gb 0.001 --partitions 16 --heap 256m --set shards.per.pool=4
 

@@ -295,6 +295,14 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
+     * Slows erasures down, unless the disk is filling up. A slow erasure also delays the merges that free space. Call this
+     * regularly, on any thread.
+     */
+    public void paceErasures(boolean slowly) {
+        mergeBudget.paceErasures(slowly && state.hasAmpleSpace());
+    }
+
+    /**
      * Permanently deletes all files of a shard that this broker no longer replicates. The log must be closed. Blocks.
      *
      * @throws IllegalStateException if the shard is open

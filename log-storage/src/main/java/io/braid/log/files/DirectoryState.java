@@ -24,12 +24,15 @@ public final class DirectoryState {
     /** Disk space reserved for operations that free space: a small segment for deletions, and a checkpoint. */
     private static final long RESERVE_BYTES = 4 << 20;
 
+    private static final int AMPLE_SPACE_DIVISOR = 4;
+
     private final Path path;
     private final FileStore store;
     private final LogListener events;
     private final NodeRuntime runtime;
     private final DiskDriver driver;
     private volatile LogConfig config;
+    private volatile boolean ampleSpace;
     private volatile boolean spaceLeft = true;
     private volatile boolean failed;
     private volatile boolean reserved;
@@ -74,6 +77,11 @@ public final class DirectoryState {
         return store.getUsableSpace();
     }
 
+    /** Returns whether a quarter of the disk was free at the last {@link #pollSpace}. */
+    public boolean hasAmpleSpace() {
+        return ampleSpace;
+    }
+
     /** Returns false while disk space is low or after the directory has failed. Cheap; any thread. */
     public boolean writable() {
         return spaceLeft && !failed;
@@ -91,6 +99,7 @@ public final class DirectoryState {
                 throw new NoSuchFileException(path.toString(), null, "the log directory no longer exists");
             }
             long free = store.getUsableSpace();
+            ampleSpace = free >= store.getTotalSpace() / AMPLE_SPACE_DIVISOR;
             long needed = spaceLeft ? config.minFreeBytes() : config.minFreeBytes() + config.minFreeBytes() / 4;
             boolean enough = free >= needed;
             if (enough != spaceLeft) {

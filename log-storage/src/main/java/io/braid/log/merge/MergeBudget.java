@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 public final class MergeBudget {
+    /** The factor by which a paced erasure stays below the rate limit. */
+    public static final int PACED_SLOWDOWN = 4;
+
     private static final double BURST_SECONDS = 1;
 
     private int logsAtOnce;
@@ -25,6 +28,11 @@ public final class MergeBudget {
     /** Limits the reads that search for erased data. */
     private final TokenBucket forSearch;
 
+    /** Limits the searches and rewrites of erasures while they are {@link #paced}. */
+    private final TokenBucket forPaced;
+
+    private boolean paced;
+
     /** The latest wall-clock time, and the sum of its forward steps, because it can be set back. */
     private long filledMs;
 
@@ -35,6 +43,7 @@ public final class MergeBudget {
         this.reads = new TokenBucket((double) config.bytesPerSecond(), BURST_SECONDS);
         this.forCompaction = new TokenBucket(reads.rate() / 2, BURST_SECONDS);
         this.forSearch = new TokenBucket(reads.rate() / 2, BURST_SECONDS);
+        this.forPaced = new TokenBucket(reads.rate() / PACED_SLOWDOWN, BURST_SECONDS);
     }
 
     /** Changes the limits. Running merges continue. */
@@ -42,7 +51,14 @@ public final class MergeBudget {
         logsAtOnce = newLogsAtOnce;
         reads.rate((double) newBytesPerSecond);
         forCompaction.rate(reads.rate() / 2);
-        forSearch.rate(reads.rate() / 2);
+        forPaced.rate(reads.rate() / PACED_SLOWDOWN);
+        paceErasures(paced);
+    }
+
+    /** Slows erasures down, so that they delay fewer requests, or returns them to the full rate. Running work follows. */
+    public synchronized void paceErasures(boolean slowly) {
+        paced = slowly;
+        forSearch.rate((slowly ? forPaced : reads).rate() / 2);
     }
 
     /** Returns whether merging of adjacent segments is disabled. */
@@ -96,11 +112,24 @@ public final class MergeBudget {
         return piece;
     }
 
+    /** Like {@link #take} for a merge that removes erased data. */
+    synchronized long takeForErasure(long wanted, long nowMs) {
+        if (!paced) {
+            return take(wanted, nowMs);
+        }
+        fill(nowMs);
+        long piece = Math.min(wanted, (long) forPaced.rate());
+        long granted = forPaced.available() < piece ? 0 : take(piece, nowMs);
+        forPaced.charge((double) granted);
+        return granted;
+    }
+
     private void fill(long nowMs) {
         elapsedNs += TimeUnit.MILLISECONDS.toNanos(Math.max(0, Math.min(nowMs - filledMs, 1000)));
         reads.at(elapsedNs);
         forCompaction.at(elapsedNs);
         forSearch.at(elapsedNs);
+        forPaced.at(elapsedNs);
         filledMs = nowMs;
     }
 
@@ -124,6 +153,7 @@ public final class MergeBudget {
     public synchronized long spendOnSearch(long read, long nowMs) {
         spend(read, nowMs);
         forSearch.charge((double) read);
+        forPaced.charge(paced ? read : 0.0);
         return Math.min(forSearch.debtNs(), TimeUnit.SECONDS.toNanos(1));
     }
 }

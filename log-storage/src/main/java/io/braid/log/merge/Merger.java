@@ -399,7 +399,10 @@ public final class Merger {
 
     private Optional<Runnable> copy(long nowMs) {
         boolean full = !context.directory().writable();
-        long granted = full ? PIECE_BYTES : budget.take(PIECE_BYTES, nowMs);
+        boolean erases = job.inputs().stream().anyMatch(Segment::awaitsErasure);
+        long granted = full
+                ? PIECE_BYTES
+                : erases ? budget.takeForErasure(PIECE_BYTES, nowMs) : budget.take(PIECE_BYTES, nowMs);
         if (granted == 0) {
             return Optional.empty();
         }

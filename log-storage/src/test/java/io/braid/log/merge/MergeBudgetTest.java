@@ -44,6 +44,33 @@ class MergeBudgetTest {
     }
 
     @Test
+    void pacedErasureGetsAQuarterOfTheRateAndLeavesTheRestToOtherMerges() {
+        budget.paceErasures(true);
+        budget.limit(1, 1000);
+
+        assertThat(budget.takeForErasure(5000, 0)).isEqualTo(250);
+        assertThat(budget.takeForErasure(5000, 0)).isZero();
+        assertThat(budget.take(750, 0)).isEqualTo(750);
+        assertThat(budget.takeForErasure(5000, 999)).isZero();
+
+        budget.paceErasures(false);
+        assertThat(budget.takeForErasure(5000, 1999)).isEqualTo(1000);
+    }
+
+    @Test
+    void pacedSearchUsesHalfOfThatQuarter() {
+        budget.limit(1, 8000);
+        budget.paceErasures(true);
+
+        assertThat(budget.spendOnSearch(1500, 0)).isEqualTo(500_000_000);
+        assertThat(budget.takeForErasure(501, 0)).isZero();
+        assertThat(budget.takeForErasure(500, 0)).isEqualTo(500);
+
+        budget.paceErasures(false);
+        assertThat(budget.spendOnSearch(0, 0)).isEqualTo(125_000_000);
+    }
+
+    @Test
     void compactionUsesUpToHalfOfTheRate() {
         budget.limit(1, 1000);
 

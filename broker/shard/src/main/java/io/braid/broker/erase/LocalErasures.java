@@ -165,9 +165,12 @@ public final class LocalErasures implements Component {
     @Override
     public void schedule(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, () -> {
-            boolean due = nextReport.get() != null
-                    || runtime.monotonicMs() >= idleUntilMs
-                    || !images.get().erasures().pending().isEmpty();
+            List<Erasure> pending = images.get().erasures().pending();
+            long nowMs = runtime.wallMs();
+            // A round can take minutes, which an urgent erasure must not wait for.
+            shards.pace(pending.stream()
+                    .allMatch(one -> nowMs < schedule.fullRateMs(one.requestedMs(), one.deadlineMs(), rewriteAllMs)));
+            boolean due = nextReport.get() != null || runtime.monotonicMs() >= idleUntilMs || !pending.isEmpty();
             if (due && !running && !isStopping()) {
                 running = true;
                 thread.execute(this::run);

@@ -85,6 +85,11 @@ public final class ErasableShards {
         return Math.max(log.sizeBytes(), log.archive().status().dataBytes());
     }
 
+    /** Slows down the searches and local rewrites of all erasures, or returns them to the full rate. */
+    public void pace(boolean slowly) {
+        directories.paceErasures(slowly);
+    }
+
     /** Returns the time that the rate limit of rewriting needs for some bytes of each shard. */
     public long rewriteMs(Map<Integer, Long> bytesByShard) {
         return directories.rewriteMs(bytesByShard);

@@ -251,6 +251,11 @@ public final class LogDirectories {
                 .orElse(0);
     }
 
+    /** See {@link LogDirectory#paceErasures}. */
+    void paceErasures(boolean slowly) {
+        usable.values().forEach(directory -> directory.paceErasures(slowly));
+    }
+
     /** Warms up the append path in a writable directory. Blocks; failures are ignored. */
     public void rehearseAppend() {
         for (LogDirectory directory : usable.values()) {

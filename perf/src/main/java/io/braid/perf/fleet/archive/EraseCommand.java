@@ -50,6 +50,13 @@ final class EraseCommand extends ArchiveBenchmark {
     @Option(names = "--seconds", description = "Time in which the producer runs alone.")
     private int seconds = 15;
 
+    @Option(
+            names = "--deadline",
+            paramLabel = "SECONDS",
+            description =
+                    "Deadline of each erasure. With 60, the broker uses the full rate; a long one delays the start.")
+    private int deadlineSeconds = 600;
+
     @Option(names = "--local", description = "Run without an object store.")
     private boolean local;
 
@@ -69,7 +76,11 @@ final class EraseCommand extends ArchiveBenchmark {
                 rounds >= 1 && rounds < CUSTOMERS_PER_ERASED,
                 "--rounds " + rounds + " must be from 1 to " + (CUSTOMERS_PER_ERASED - 1));
         requireSpace(4 * gb * GB);
-        line.put("keys", keys).put("gb", gb).put("rate", rate).put("local", local);
+        line.put("keys", keys)
+                .put("gb", gb)
+                .put("rate", rate)
+                .put("local", local)
+                .put("deadlineSeconds", deadlineSeconds);
         onNodes(1, created -> {
             nodes = created;
             nodes.start(
@@ -153,18 +164,21 @@ final class EraseCommand extends ArchiveBenchmark {
         return latencies.percentileMs(99);
     }
 
-    /** Uses HTTP, because the start of a command's JVM would delay the producer. The short deadline starts the rewrite immediately. */
+    /** Uses HTTP, because the start of a command's JVM would delay the producer. */
     private void erase(String topic, String prefix) throws IOException, InterruptedException {
         String erasures = "http://" + nodes.cluster().admin(1) + "/v1/erasures";
         String body = IntStream.range(0, keys)
                 .mapToObj(key -> '"' + prefix + key + '"')
-                .collect(Collectors.joining(",", "{\"topic\":\"" + topic + "\",\"deadline\":\"60s\",\"keys\":[", "]}"));
+                .collect(Collectors.joining(
+                        ",",
+                        "{\"topic\":\"" + topic + "\",\"deadline\":\"" + deadlineSeconds + "s\",\"keys\":[",
+                        "]}"));
         HttpRequest request = HttpRequest.newBuilder(URI.create(erasures))
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
         // The producer's progress would hide a stalled erasure from the step's limit.
-        long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(2 + Math.round(10 * gb));
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(deadlineSeconds + Math.round(600 * gb) + 60);
         while (true) {
             String response =
                     http.send(request, HttpResponse.BodyHandlers.ofString()).body();
