@@ -48,7 +48,7 @@ final class Http2Session {
     /** Adds a request, which is given in the syntax of HTTP/1.1. */
     void add(byte[] request) {
         String[] parts = new String(request, ISO_8859_1).split("\r\n\r\n", 2);
-        String[] lines = parts[0].split("\r\n");
+        String[] lines = parts[0].split("\r\n", -1);
         String[] start = lines[0].split(" ", 3);
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         field(block, ":method", start[0]);
