@@ -7,7 +7,6 @@ import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.ShardBackup;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.shard.LogHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -15,7 +14,6 @@ import io.braid.image.TopicImage;
 import io.braid.log.store.ObjectStore;
 import java.io.IOException;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -43,10 +41,7 @@ record LostRecords(
             throws IOException, InterruptedException {
         if (leaders.image().metadataVersion() >= MetadataVersion.BACKUP_HOLDS
                 && !index.points().isEmpty()) {
-            Map<Integer, LogHistory> logs = new HashMap<>();
-            leaders.collect(BackupStepRequest.Step.HISTORY, PointLeaders.STEP_TIMEOUT, LogHistory::read)
-                    .forEach(log -> logs.put(log.shardId(), log));
-            new LostRecords(metadata, store, index, leaders.image(), logs).holdNewest();
+            new LostRecords(metadata, store, index, leaders.image(), leaders.histories()).holdNewest();
         }
     }
 

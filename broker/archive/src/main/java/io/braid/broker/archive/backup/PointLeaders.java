@@ -5,6 +5,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.BackupStepRequest;
 import io.braid.broker.peer.BackupStepRequest.Step;
 import io.braid.broker.peer.BackupStepResponse;
+import io.braid.broker.shard.LogHistory;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.EmptyPools;
@@ -13,6 +14,7 @@ import io.braid.protocol.message.ByteReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +77,29 @@ final class PointLeaders {
         for (int broker : shardsByLeader.keySet()) {
             var unused = send(broker, Step.ABANDON, STEP_TIMEOUT);
         }
+    }
+
+    /**
+     * Returns the histories of the shards that have leaders. A replaced leader that still has the old metadata also
+     * responds. Its log lacks later records, and has records that its successor may have lost.
+     */
+    Map<Integer, LogHistory> histories() throws IOException, InterruptedException {
+        Map<Integer, LogHistory> logs = new HashMap<>();
+        collect(Step.HISTORY, STEP_TIMEOUT, LogHistory::read).forEach(log -> logs.put(log.shardId(), log));
+        try {
+            if (!metadata.catchUp().get()) {
+                throw new IOException("the controllers did not confirm the leaders; see braid health");
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(Backups.reason(e), e);
+        }
+        for (ShardImage now : metadata.image().shards()) {
+            if (logs.containsKey(now.id())
+                    && image.shard(now.id()).orElseThrow().leaderEpoch() != now.leaderEpoch()) {
+                throw new IOException("shard " + now.id() + " got a new leader during the comparison; try again");
+            }
+        }
+        return logs;
     }
 
     /** Performs a step, and joins the lists in the responses. */
