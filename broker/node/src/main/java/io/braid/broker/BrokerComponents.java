@@ -16,11 +16,11 @@ import io.braid.broker.cleaner.LeftoverOriginals;
 import io.braid.broker.cleaner.LogCleaner;
 import io.braid.broker.cleaner.SurvivorReads;
 import io.braid.broker.component.Component;
+import io.braid.broker.config.LinkLoginKeys;
 import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.RemoteStorageKeys;
-import io.braid.broker.config.SaslKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.delegation.ExpiredTokens;
@@ -262,8 +262,8 @@ record BrokerComponents(
             BrokerContext node, GroupCoordinator groups, QueueRole queues, SkippedRecords skipped, Lifecycle list)
             throws IOException {
         PermittedLogins linkLogins = new EncryptedLogins(
-                PermittedLogins.inFiles(node.values().get(SaslKeys.LINK_LOGINS)),
-                node.values().get(SaslKeys.LINK_SECRET),
+                PermittedLogins.inFiles(node.values().get(LinkLoginKeys.FILES)),
+                node.values().get(LinkLoginKeys.SECRET),
                 node.runtime().random());
         Mirroring mirroring = list.add(new Mirroring(
                 new Mirroring.Node(

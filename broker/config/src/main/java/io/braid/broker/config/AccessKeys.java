@@ -3,9 +3,11 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
 import static io.braid.broker.config.ConfigType.require;
+import static io.braid.broker.config.ConfigType.text;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** The node keys for authorization. They have Kafka's names. */
 public final class AccessKeys {
@@ -14,12 +16,7 @@ public final class AccessKeys {
 
     public static final ConfigKey<String> AUTHORIZER = key(
             "authorizer.class.name",
-            ConfigType.of(ConfigType.Wire.STRING, "empty or " + STANDARD, name -> {
-                require(name.isEmpty() || name.equals(STANDARD) || name.equals(ZOOKEEPER_EQUIVALENT));
-                return name;
-            }),
-            "",
-            "",
+            text("empty or " + STANDARD, Set.of("", STANDARD, ZOOKEEPER_EQUIVALENT)::contains),
             "The authorizer for client requests. When set, the node enforces ACLs with the semantics of"
                     + " Kafka's StandardAuthorizer. If empty, all clients may perform all operations. Use the same"
                     + " value on every node of a cluster.");
@@ -29,14 +26,11 @@ public final class AccessKeys {
                     ConfigType.Wire.STRING,
                     "a semicolon-separated list of type:name, such as User:admin;User:CN=ops,O=Shop",
                     AccessKeys::principals),
-            "",
-            "",
             "The principals that may perform all operations, regardless of ACLs.");
     public static final ConfigKey<Boolean> ALLOW_WITHOUT_ACL = key(
             "allow.everyone.if.no.acl.found",
             bool(),
             "false",
-            "",
             "Whether all users may access a resource, such as a topic or group, that no ACL matches.");
 
     private AccessKeys() {}

@@ -15,85 +15,65 @@ public final class BalancerKeys {
     private static final long YEAR_MS = 365L * 24 * 3_600_000;
     private static final double PERCENT = 100;
 
-    private static final ConfigKey<BalancerSettings.Mode> MODE = key(
+    static final ConfigKey<BalancerSettings.Mode> MODE = key(
             BalancerUpgrade.MODE_KEY,
             ConfigType.oneOf(BalancerSettings.Mode.class),
             "on",
-            "",
             "Whether the balancer makes its moves, only shows them, or plans none. Raising metadata.version to 14 sets the dynamic default to advise.");
-    private static final ConfigKey<Long> SETTLE_MS = key(
+    static final ConfigKey<Long> SETTLE_MS = key(
             "balancer.settle.ms",
-            longInteger(1000, YEAR_MS),
+            longInteger(1000, YEAR_MS).in("ms"),
             DEFAULT.settleMs(),
-            "ms",
             "The time for which an imbalance must last, and no broker may start or stop, before the balancer acts.");
-    private static final ConfigKey<Long> COOLDOWN_MS = key(
+    static final ConfigKey<Long> COOLDOWN_MS = key(
             "balancer.cooldown.ms",
-            longInteger(0, YEAR_MS),
+            longInteger(0, YEAR_MS).in("ms"),
             DEFAULT.cooldownMs(),
-            "ms",
             "The time for which balancing leaves a replica or partition where an automatic or manual move has put it.");
-    private static final ConfigKey<Long> BROKER_LOST_MS = key(
+    static final ConfigKey<Long> BROKER_LOST_MS = key(
             "balancer.broker.lost.ms",
-            longInteger(-1, YEAR_MS),
+            longInteger(-1, YEAR_MS).in("ms"),
             DEFAULT.brokerLostMs(),
-            "ms",
             "The time for which a broker must be down before other brokers take over its replicas, or -1 for never.");
-    private static final ConfigKey<Integer> TOLERANCE = key(
+    static final ConfigKey<Integer> TOLERANCE = key(
             "balancer.tolerance.percent",
-            integer(1, 100),
+            integer(1, 100).in("%"),
             Math.round(PERCENT * DEFAULT.tolerance()),
-            "%",
             "The allowed deviation of a broker's traffic or stored bytes from the mean.");
-    private static final ConfigKey<Long> MIN_TRAFFIC = key(
+    static final ConfigKey<Long> MIN_TRAFFIC = key(
             "balancer.min.bytes.per.second",
-            longInteger(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE).in("bytes/s"),
             DEFAULT.minTraffic(),
-            "bytes/s",
             "The traffic that the busiest broker must reach before traffic is balanced.");
-    private static final ConfigKey<Long> MIN_BYTES = key(
+    static final ConfigKey<Long> MIN_BYTES = key(
             "balancer.min.bytes",
-            longInteger(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE).in("bytes"),
             DEFAULT.minBytes(),
-            "bytes",
             "The size that the fullest broker must reach before stored bytes are balanced.");
-    private static final ConfigKey<Integer> DISK_LIMIT = key(
+    static final ConfigKey<Integer> DISK_LIMIT = key(
             "balancer.disk.max.percent",
-            integer(20, 100),
+            integer(20, 100).in("%"),
             Math.round(PERCENT * DEFAULT.diskLimit()),
-            "%",
             "The usage of a disk above which replicas move to other brokers. Balancing fills a disk to at most 10 points below this.");
-    private static final ConfigKey<Integer> MAX_COPIES = key(
+    static final ConfigKey<Integer> MAX_COPIES = key(
             "balancer.max.concurrent.copies",
             integer(1, 1000),
             DEFAULT.maxCopies(),
-            "",
             "The number of moves for which a broker may send or receive data concurrently.");
-    private static final ConfigKey<Long> COPY_RATE = key(
+    static final ConfigKey<Long> COPY_RATE = key(
             "balancer.copy.bytes.per.second",
-            longInteger(ReplicationKeys.MIN_BYTES_PER_SECOND, Long.MAX_VALUE),
+            longInteger(ReplicationKeys.MIN_BYTES_PER_SECOND, Long.MAX_VALUE).in("bytes/s"),
             DEFAULT.copyRate(),
-            "bytes/s",
             "The average rate at which a broker copies data for the balancer, which delays further moves to stay below it.");
 
     private BalancerKeys() {}
 
-    private static <T> ConfigKey<T> key(String name, ConfigType<T> type, Object initial, String unit, String doc) {
-        return ConfigKey.key(name, type, initial.toString(), unit, doc).atRunTime();
+    private static <T> ConfigKey<T> key(String name, ConfigType<T> type, Object initial, String doc) {
+        return ConfigKey.key(name, type, initial.toString(), doc).atRunTime();
     }
 
     static List<ConfigKey<?>> all() {
-        return List.of(
-                MODE,
-                SETTLE_MS,
-                COOLDOWN_MS,
-                BROKER_LOST_MS,
-                TOLERANCE,
-                MIN_TRAFFIC,
-                MIN_BYTES,
-                DISK_LIMIT,
-                MAX_COPIES,
-                COPY_RATE);
+        return ConfigKey.declaredIn(BalancerKeys.class);
     }
 
     /** Returns a controller's static values, overridden by the cluster's dynamic defaults. */

@@ -12,13 +12,18 @@ public final class CleanerKeys {
             "log.cleaner.enable",
             bool(),
             "true",
-            "",
             "Whether the log cleaner compacts the partitions of compacted topics.");
+    public static final ConfigKey<Long> BACKOFF_MS = key(
+                    "log.cleaner.backoff.ms",
+                    longInteger(1, Long.MAX_VALUE).in("ms"),
+                    "15000",
+                    "The interval at which the log cleaner checks for partitions to compact.")
+            .atRunTime();
+
     public static final ConfigKey<Long> DEDUPE_BUFFER_BYTES = key(
                     "log.cleaner.dedupe.buffer.size",
-                    longInteger(1 << 20, 32L << 30),
+                    longInteger(1 << 20, 32L << 30).in("bytes"),
                     "134217728",
-                    "bytes",
                     "The maximum memory for the key map of a compaction pass. The map grows on demand and uses 24"
                             + " bytes for each key in the uncompacted part of a partition. Keys that do not fit require"
                             + " another pass.")
@@ -27,28 +32,18 @@ public final class CleanerKeys {
                     "log.cleaner.io.buffer.load.factor",
                     decimal(0.1, 0.99),
                     "0.9",
-                    "",
                     "The maximum load factor of the cleaner's key map. A higher value makes lookups slower.")
             .atRunTime();
     public static final ConfigKey<Double> MAX_BYTES_PER_SECOND = key(
                     "log.cleaner.io.max.bytes.per.second",
-                    decimal(1, Double.MAX_VALUE),
+                    decimal(1, Double.MAX_VALUE).in("bytes/s"),
                     "1.7976931348623157E308",
-                    "bytes/s",
                     "The maximum rate of the log cleaner's reads and writes combined.")
-            .atRunTime();
-    public static final ConfigKey<Long> BACKOFF_MS = key(
-                    "log.cleaner.backoff.ms",
-                    longInteger(1, Long.MAX_VALUE),
-                    "15000",
-                    "ms",
-                    "The interval at which the log cleaner checks for partitions to compact.")
             .atRunTime();
     public static final ConfigKey<Integer> IO_BUFFER_BYTES = key(
                     "log.cleaner.io.buffer.size",
-                    integer(1 << 10, Integer.MAX_VALUE),
+                    integer(1 << 10, Integer.MAX_VALUE).in("bytes"),
                     "524288",
-                    "bytes",
                     "The size of the log cleaner's I/O buffers.")
             .atRunTime()
             .ignored("The buffers are as large as the largest batch, and at least 1 MiB.");

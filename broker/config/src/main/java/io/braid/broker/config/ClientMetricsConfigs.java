@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigTable.section;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.setOf;
@@ -36,15 +37,12 @@ public final class ClientMetricsConfigs {
 
     private static final ConfigKey<Integer> INTERVAL_MS = key(
             "interval.ms",
-            integer(100, 3_600_000),
+            integer(100, 3_600_000).in("ms"),
             Integer.toString(DEFAULT_INTERVAL_MS),
-            "ms",
             "The interval at which a client pushes its metrics. As in Kafka, a value above the default acts like the default.");
     private static final ConfigKey<List<String>> METRICS = key(
             "metrics",
             setOf("a list of metric name prefixes, or *", prefix -> prefix),
-            "",
-            "",
             "The metrics that clients push.");
     private static final ConfigKey<List<String>> MATCH = key(
             "match",
@@ -55,18 +53,16 @@ public final class ClientMetricsConfigs {
                         var unused = match(text);
                         return text;
                     }),
-            "",
-            "",
             "The clients that the subscription applies to. If not set, it applies to all clients.");
 
-    static final ConfigTable TABLE = ConfigTable.builder("client metrics")
-            .section(
+    static final ConfigTable TABLE = ConfigTable.of(
+            "client metrics",
+            section(
                     "Subscription settings",
                     "See [client metrics](../guides/monitor.md#client-metrics).",
                     INTERVAL_MS,
                     METRICS,
-                    MATCH)
-            .build();
+                    MATCH));
 
     /**
      * Parses the stored settings of a subscription.

@@ -23,9 +23,8 @@ record ConfigAlias(ConfigKey<?> view, ConfigKey<?> key, long factor) {
     static ConfigAlias unit(String name, ConfigKey<Long> key, String unit, long factor) {
         ConfigKey<Integer> view = ConfigKey.key(
                 name,
-                integer(-1, Integer.MAX_VALUE),
+                integer(-1, Integer.MAX_VALUE).in(unit),
                 divided(key.defaultText(), factor),
-                unit,
                 "The value of " + key.name() + " in " + unit + ". It is empty if that value is not an integer.");
         return new ConfigAlias(view, key, factor);
     }

@@ -29,7 +29,8 @@ public final class ConfigTable {
     private final List<ConfigKey<?>> listenerKeys;
     private final Map<String, ConfigKey<?>> byName = new LinkedHashMap<>();
 
-    private ConfigTable(
+    /** @param listenerKeys the keys that can also be set per listener; see {@link ListenerConfig} */
+    ConfigTable(
             String kind,
             List<Section> sections,
             List<ConfigAlias> aliases,
@@ -50,52 +51,16 @@ public final class ConfigTable {
         }
     }
 
-    static Builder builder(String kind) {
-        return new Builder(kind);
+    static ConfigTable of(String kind, Section... sections) {
+        return new ConfigTable(kind, List.of(sections), List.of(), List.of(), List.of());
     }
 
-    static final class Builder {
-        private final String kind;
-        private final List<Section> sections = new ArrayList<>();
-        private final List<ConfigAlias> aliases = new ArrayList<>();
-        private final List<UnsupportedPrefix> unsupportedPrefixes = new ArrayList<>();
-        private final List<ConfigKey<?>> listenerKeys = new ArrayList<>();
+    static Section section(String title, String text, ConfigKey<?>... keys) {
+        return new Section(title, text, List.of(keys));
+    }
 
-        private Builder(String kind) {
-            this.kind = kind;
-        }
-
-        Builder section(String title, String text, ConfigKey<?>... keys) {
-            sections.add(new Section(title, text, List.of(keys)));
-            return this;
-        }
-
-        Builder section(String title, String text, List<ConfigKey<?>> keys) {
-            sections.add(new Section(title, text, keys));
-            return this;
-        }
-
-        /** Adds an alias. The key itself and aliases added earlier take precedence over it. */
-        Builder alias(ConfigAlias alias) {
-            aliases.add(alias);
-            return this;
-        }
-
-        /** Rejects unknown keys that start with the prefix, and reports {@code reason} to the user. */
-        Builder reject(String prefix, String reason) {
-            unsupportedPrefixes.add(new UnsupportedPrefix(prefix, reason));
-            return this;
-        }
-
-        /** Adds keys that can also be set per listener. See {@link ListenerConfig}. */
-        Builder listenerKeys(List<ConfigKey<?>> keys) {
-            listenerKeys.addAll(keys);
-            return this;
-        }
-
-        ConfigTable build() {
-            return new ConfigTable(kind, sections, aliases, unsupportedPrefixes, listenerKeys);
-        }
+    static Section section(String title, String text, List<ConfigKey<?>> keys) {
+        return new Section(title, text, keys);
     }
 
     /** Returns a table with the keys of this table followed by the keys of another. */

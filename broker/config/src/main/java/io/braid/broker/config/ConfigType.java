@@ -3,7 +3,8 @@ package io.braid.broker.config;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -11,8 +12,10 @@ import java.util.stream.Stream;
  * The syntax and valid range of a configuration value. Immutable.
  *
  * @param <T> the type of the parsed value
+ * @param allowed the phrase that completes the sentence "must be ..."
+ * @param unit the unit of a numeric value, such as {@code ms} or {@code bytes}; empty if there is none
  */
-public final class ConfigType<T> {
+public record ConfigType<T>(Wire wire, String allowed, String unit, Parser<T> parser) {
 
     /** The type as DescribeConfigs names it (KIP-569). */
     public enum Wire {
@@ -52,37 +55,38 @@ public final class ConfigType<T> {
         T parse(String text);
     }
 
-    private final Wire wire;
-    private final String allowed;
-    private final Parser<T> parser;
-
-    private ConfigType(Wire wire, String allowed, Parser<T> parser) {
-        this.wire = Objects.requireNonNull(wire);
-        this.allowed = Objects.requireNonNull(allowed);
-        this.parser = Objects.requireNonNull(parser);
-    }
-
     /** Creates a custom type. {@code allowed} completes the sentence "must be ...". */
     public static <T> ConfigType<T> of(Wire wire, String allowed, Parser<T> parser) {
-        return new ConfigType<>(wire, allowed, parser);
+        return new ConfigType<>(wire, allowed, "", parser);
+    }
+
+    /** Returns this type with a unit. */
+    ConfigType<T> in(String otherUnit) {
+        return new ConfigType<>(wire, allowed, otherUnit, parser);
+    }
+
+    /** Returns a parser that also rejects the values that fail a condition. */
+    static <T> Parser<T> checked(Parser<T> parser, Predicate<T> valid) {
+        return text -> {
+            T value = parser.parse(text);
+            require(valid.test(value));
+            return value;
+        };
+    }
+
+    /** Returns a parser of the strings that meet a condition. */
+    static Parser<String> checked(Predicate<String> valid) {
+        return checked(text -> text, valid);
     }
 
     /** An integer from {@code min} to {@code max}, inclusive. */
     public static ConfigType<Integer> integer(int min, int max) {
-        return of(Wire.INT, range(min, max), text -> {
-            int value = Integer.parseInt(text);
-            require(value >= min && value <= max);
-            return value;
-        });
+        return of(Wire.INT, range(min, max), checked(Integer::parseInt, value -> value >= min && value <= max));
     }
 
     /** A 64-bit integer from {@code min} to {@code max}, inclusive. */
     public static ConfigType<Long> longInteger(long min, long max) {
-        return of(Wire.LONG, range(min, max), text -> {
-            long value = Long.parseLong(text);
-            require(value >= min && value <= max);
-            return value;
-        });
+        return of(Wire.LONG, range(min, max), checked(Long::parseLong, value -> value >= min && value <= max));
     }
 
     /** Any integer. Values below {@code least} are raised. */
@@ -132,6 +136,16 @@ public final class ConfigType<T> {
         return of(Wire.STRING, "a string", text -> text);
     }
 
+    /** A string that meets a condition. {@code allowed} completes the sentence "must be ...". */
+    static ConfigType<String> text(String allowed, Predicate<String> valid) {
+        return of(Wire.STRING, allowed, checked(valid));
+    }
+
+    /** A string that may be empty. {@code allowed} completes the sentence "must be ...". */
+    static <T> ConfigType<Optional<T>> optional(String allowed, Parser<T> parser) {
+        return of(Wire.STRING, allowed, text -> text.isEmpty() ? Optional.empty() : Optional.of(parser.parse(text)));
+    }
+
     /** Any string, which is never displayed. */
     public static ConfigType<String> secret() {
         return of(Wire.PASSWORD, "a string", text -> text);
@@ -140,10 +154,7 @@ public final class ConfigType<T> {
     /** One of the given words. */
     public static ConfigType<String> oneOf(String... words) {
         List<String> list = List.of(words);
-        return of(Wire.STRING, "one of " + String.join(", ", list), text -> {
-            require(list.contains(text));
-            return text;
-        });
+        return of(Wire.STRING, "one of " + String.join(", ", list), checked(list::contains));
     }
 
     /** One of an enum's constants, written in lower case. */
@@ -202,15 +213,6 @@ public final class ConfigType<T> {
         } catch (IllegalArgumentException e) {
             return text;
         }
-    }
-
-    public Wire wire() {
-        return wire;
-    }
-
-    /** Returns the phrase that completes the sentence "must be ...". */
-    public String allowed() {
-        return allowed;
     }
 
     /** Splits a comma-separated list, trims the elements and drops empty ones. */

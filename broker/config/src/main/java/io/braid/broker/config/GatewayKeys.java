@@ -3,29 +3,21 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.longInteger;
 
-import java.util.List;
-
 /** The node keys that limit how a gateway holds requests during leader changes. */
 public final class GatewayKeys {
     public static final ConfigKey<Long> HOLD_MS = key(
             "gateway.hold.ms",
-            longInteger(0, 600_000),
+            longInteger(0, 600_000).in("ms"),
             "20000",
-            "ms",
             "The maximum time that a gateway holds a request while its leader or coordinator is changing"
                     + " or unavailable. After that, the client receives a retriable error. Set it lower than the"
                     + " request timeout of your clients.");
     public static final ConfigKey<Long> HOLD_MAX_BYTES = key(
             "gateway.hold.max.bytes",
-            longInteger(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE).in("bytes"),
             "33554432",
-            "bytes",
             "The maximum total size of the requests that a gateway holds for all clients. Requests beyond"
                     + " the limit are rejected immediately.");
 
     private GatewayKeys() {}
-
-    static List<ConfigKey<?>> all() {
-        return List.of(HOLD_MS, HOLD_MAX_BYTES);
-    }
 }

@@ -29,9 +29,8 @@ record GroupBounds(String setting, ConfigKey<Integer> least, ConfigKey<Integer> 
     private static GroupBounds of(String setting, String unit, ConfigType<Integer> type, int least, int greatest) {
         BiFunction<String, Integer, ConfigKey<Integer>> bound = (side, value) -> ConfigKey.key(
                 "group." + setting.replaceFirst("\\.", "." + side.substring(0, 3) + "."),
-                type,
+                type.in(unit),
                 value.toString(),
-                unit,
                 "The " + side + " value to which a group can set " + setting + ".");
         return new GroupBounds(setting, bound.apply("minimum", least), bound.apply("maximum", greatest));
     }
@@ -45,7 +44,7 @@ record GroupBounds(String setting, ConfigKey<Integer> least, ConfigKey<Integer> 
     }
 
     /** Returns node keys in documentation order: each is followed by its bounds, if it has any. */
-    static List<ConfigKey<?>> interleave(ConfigKey<?>... keys) {
+    static List<ConfigKey<?>> interleave(List<ConfigKey<?>> keys) {
         List<ConfigKey<?>> all = new ArrayList<>();
         for (ConfigKey<?> key : keys) {
             all.add(key);

@@ -1,10 +1,14 @@
 package io.braid.broker.config;
 
+import static io.braid.broker.config.ConfigKey.declaredIn;
+import static io.braid.broker.config.ConfigTable.section;
+
 /** The keys of a group (resource type GROUP of AlterConfigs). */
 public final class GroupKeys {
 
-    public static final ConfigTable TABLE = ConfigTable.builder("group")
-            .section(
+    public static final ConfigTable TABLE = ConfigTable.of(
+            "group",
+            section(
                     "Consumer groups",
                     "",
                     CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS.overriddenBy(
@@ -17,9 +21,9 @@ public final class GroupKeys {
                     CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS.overriddenBy(
                             "consumer.assignment.interval.ms",
                             "The minimum time between two assignments. Changes during this time are included in the next"
-                                    + " assignment. The value must be within the broker's limits."))
-            .section("Share groups", "", QueueKeys.all())
-            .section(
+                                    + " assignment. The value must be within the broker's limits.")),
+            section("Share groups", "", declaredIn(QueueKeys.class)),
+            section(
                     "Streams groups",
                     "",
                     StreamsGroupKeys.SESSION_TIMEOUT_MS.overriddenBy(
@@ -36,8 +40,7 @@ public final class GroupKeys {
                             "The time that the coordinator waits for more members before the first rebalance."),
                     StreamsGroupKeys.ASSIGNMENT_INTERVAL_MS.overriddenBy(
                             "streams.assignment.interval.ms",
-                            "The minimum time between two assignments. The value must be within the broker's limits."))
-            .build();
+                            "The minimum time between two assignments. The value must be within the broker's limits.")));
 
     private GroupKeys() {}
 }

@@ -7,6 +7,7 @@ import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.text;
 
+import io.braid.broker.config.ConfigTable.UnsupportedPrefix;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -20,15 +21,11 @@ final class KafkaKeys {
     static final ConfigKey<List<String>> CONTROLLER_LISTENER_NAMES = ConfigKey.key(
             "controller.listener.names",
             ConfigType.setOf("a list of listener names", KafkaKeys::listenerName),
-            "",
-            "",
             "The first name identifies the entry of listeners that becomes controller.listener. Setting this key marks"
                     + " the configuration as written for Kafka.");
     static final ConfigKey<String> INTER_BROKER_LISTENER_NAME = ConfigKey.key(
             "inter.broker.listener.name",
             text(),
-            "",
-            "",
             "The client listener whose hosts inter.broker.listener uses by default.");
 
     /** Tuning keys that are safe to ignore because the component that they tune does not exist. */
@@ -249,37 +246,37 @@ final class KafkaKeys {
             "security.inter.broker.protocol",
             oneOf("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"),
             "PLAINTEXT",
-            "",
             "The default of inter.broker.listener.name. Any value other than PLAINTEXT requires"
                     + " cluster.tls.from.listeners, cluster.tls.key.file, or an inter.broker.listener on the loopback"
                     + " interface.");
 
-    private KafkaKeys() {}
+    private static final String NO_CLASSES = "plugin classes are not supported";
+    private static final String NO_STORAGE_PLUGINS =
+            "remote storage plugins are not supported; set remote.storage.url instead";
 
-    /** Rejects the Kafka keys that cannot be ignored, because the cluster would not behave as configured. */
-    static ConfigTable.Builder rejectUnsupported(ConfigTable.Builder table) {
-        String noClasses = "plugin classes are not supported";
-        String noStoragePlugins = "remote storage plugins are not supported; set remote.storage.url instead";
-        return table.reject("ssl.engine.factory.class", noClasses)
-                .reject("sasl.", "applies only to clients; nodes authenticate each other with certificates")
-                .reject("listener.name.", "cannot be set per listener")
-                .reject("principal.builder.class", noClasses)
-                .reject("create.topic.policy.class.name", "topic creation policies are not supported")
-                .reject("alter.config.policy.class.name", "config policies are not supported")
-                .reject(
-                        "client.quota.callback.class",
-                        "quota callbacks are not supported; set quotas with braid quotas")
-                .reject(
-                        "config.providers",
-                        "applies only if config.providers lists a provider in the node's configuration")
-                .reject("zookeeper.", "ZooKeeper is not supported; list the controllers in controller.quorum.voters")
-                .reject(
-                        "cordoned.log.dirs",
-                        "log directories cannot be cordoned; drain the broker with braid shards drain")
-                .reject("security.providers", noClasses)
-                .reject("rsm.config.", noStoragePlugins)
-                .reject("rlmm.config.", noStoragePlugins);
-    }
+    /** The Kafka keys that cannot be ignored, because the cluster would not behave as configured. */
+    static final List<UnsupportedPrefix> UNSUPPORTED = List.of(
+            new UnsupportedPrefix("ssl.engine.factory.class", NO_CLASSES),
+            new UnsupportedPrefix("sasl.", "applies only to clients; nodes authenticate each other with certificates"),
+            new UnsupportedPrefix("listener.name.", "cannot be set per listener"),
+            new UnsupportedPrefix("principal.builder.class", NO_CLASSES),
+            new UnsupportedPrefix("create.topic.policy.class.name", "topic creation policies are not supported"),
+            new UnsupportedPrefix("alter.config.policy.class.name", "config policies are not supported"),
+            new UnsupportedPrefix(
+                    "client.quota.callback.class", "quota callbacks are not supported; set quotas with braid quotas"),
+            new UnsupportedPrefix(
+                    "config.providers",
+                    "applies only if config.providers lists a provider in the node's configuration"),
+            new UnsupportedPrefix(
+                    "zookeeper.", "ZooKeeper is not supported; list the controllers in controller.quorum.voters"),
+            new UnsupportedPrefix(
+                    "cordoned.log.dirs",
+                    "log directories cannot be cordoned; drain the broker with braid shards drain"),
+            new UnsupportedPrefix("security.providers", NO_CLASSES),
+            new UnsupportedPrefix("rsm.config.", NO_STORAGE_PLUGINS),
+            new UnsupportedPrefix("rlmm.config.", NO_STORAGE_PLUGINS));
+
+    private KafkaKeys() {}
 
     private static String listenerName(String text) {
         return new Listener(text.toUpperCase(Locale.ROOT), new HostPort("", 0)).name();
@@ -290,7 +287,7 @@ final class KafkaKeys {
     }
 
     private static <T> ConfigKey<T> key(String name, ConfigType<T> type, String defaultText) {
-        return ConfigKey.key(name, type, defaultText, "", "");
+        return ConfigKey.key(name, type, defaultText, "");
     }
 
     private static ConfigKey<?> count(String name, String defaultText) {

@@ -17,8 +17,6 @@ public final class ListenerKeys {
                     Wire.STRING,
                     "a list of NAME:PROTOCOL, where PROTOCOL is PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
                     ListenerKeys::protocols),
-            "",
-            "",
             "The security protocol of each listener, by listener name. A listener that is named after a"
                     + " protocol uses that protocol by default.");
 
@@ -27,7 +25,6 @@ public final class ListenerKeys {
             "gateway",
             ConfigType.bool(),
             "false",
-            "",
             "Whether the listener is a gateway. Its clients see only this node, which forwards their"
                     + " requests to the other brokers.");
 
@@ -35,8 +32,6 @@ public final class ListenerKeys {
     public static final ConfigKey<String> DIRECT = key(
             "gateway.direct",
             ConfigType.text(),
-            "",
-            "",
             "The listener whose addresses Braid's own clients can try in order to bypass this gateway and"
                     + " connect to all brokers directly.");
 

@@ -92,7 +92,7 @@ public final class LoggerLevels {
     }
 
     private static ConfigKey<String> keyOf(String name) {
-        return ConfigKey.key(name, LEVEL, "INFO", "", "The level of the logger.");
+        return ConfigKey.key(name, LEVEL, "INFO", "The level of the logger.");
     }
 
     private static String shown(Level level) {

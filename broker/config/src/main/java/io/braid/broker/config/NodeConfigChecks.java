@@ -333,7 +333,8 @@ final class NodeConfigChecks {
         }
         long keptMs = settings.backupRetentionMs() + settings.deleteGraceMs();
         ConfigKey<Long> deadline = RewriteKeys.storeDeadline(values);
-        if (settings.eraseDeadlineMs() <= keptMs && (settings.enabled() || deadline != RewriteKeys.ERASE_DEADLINE_MS)) {
+        if (settings.eraseDeadlineMs() <= keptMs
+                && (settings.enabled() || !deadline.equals(RewriteKeys.ERASE_DEADLINE_MS))) {
             reject(
                     deadline,
                     "must exceed backup.retention.ms, backup.keep.daily and backup.keep.weekly plus"

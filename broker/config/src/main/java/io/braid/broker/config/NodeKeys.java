@@ -1,8 +1,12 @@
 package io.braid.broker.config;
 
+import static io.braid.broker.config.ConfigKey.concat;
+import static io.braid.broker.config.ConfigKey.declaredIn;
 import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigTable.section;
 import static io.braid.broker.config.ConfigType.Wire;
 import static io.braid.broker.config.ConfigType.atMost;
+import static io.braid.broker.config.ConfigType.checked;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.listOf;
 import static io.braid.broker.config.ConfigType.longInteger;
@@ -13,7 +17,6 @@ import io.braid.log.config.FlushMode;
 import io.braid.protocol.memory.MemoryShare;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * The core node keys, and the table of all node keys. Components define their keys in separate classes, such as
@@ -27,56 +30,41 @@ public final class NodeKeys {
     private static final String NAMED_ADDRESSES = "a list of NAME://host:port with unique names";
 
     public static final ConfigKey<Integer> NODE_ID = key(
-            "node.id",
-            integer(0, Integer.MAX_VALUE),
-            "1",
-            "",
-            "The id of this node in the cluster. Never reuse an id.");
+            "node.id", integer(0, Integer.MAX_VALUE), "1", "The id of this node in the cluster. Never reuse an id.");
     public static final ConfigKey<List<Role>> PROCESS_ROLES = key(
             "process.roles",
             listOf("a list of broker, controller", false, t -> Role.valueOf(t.toUpperCase(Locale.ROOT))),
             "broker,controller",
-            "",
             "The roles of this node. A node with both roles can run standalone.");
-    public static final ConfigKey<String> BROKER_RACK = key(
-            "broker.rack",
-            text(),
-            "",
-            "",
-            "The rack or availability zone of this node. Replicas are spread across racks.");
+    public static final ConfigKey<String> BROKER_RACK =
+            key("broker.rack", text(), "The rack or availability zone of this node. Replicas are spread across racks.");
 
     public static final ConfigKey<List<Listener>> LISTENERS = key(
             "listeners",
             listOf(NAMED_ADDRESSES, false, Listener::parse),
             "PLAINTEXT://127.0.0.1:9092",
-            "",
             "The addresses on which the node listens for Kafka clients. Port 0 selects a free port, which"
                     + " the node prints in its ready line.");
     public static final ConfigKey<List<Listener>> ADVERTISED_LISTENERS = key(
             "advertised.listeners",
             listOf(NAMED_ADDRESSES, true, Listener::parse),
-            "",
-            "",
             "The addresses that the node advertises to clients, by listener name. If not set, the"
                     + " addresses in listeners are used.");
     public static final ConfigKey<HostPort> CONTROLLER_LISTENER = key(
             "controller.listener",
             ADDRESS,
             "127.0.0.1:9093",
-            "",
             "The address on which this node's controller listens for brokers.");
     public static final ConfigKey<HostPort> RAFT_LISTENER = key(
             "raft.listener",
             ADDRESS,
             "127.0.0.1:9094",
-            "",
             "The address on which this node's controller listens for other controllers. Keep it on a"
                     + " private network.");
     public static final ConfigKey<HostPort> INTER_BROKER_LISTENER = key(
             "inter.broker.listener",
             ADDRESS,
             "127.0.0.1:9095",
-            "",
             "The address from which other brokers replicate the shards that this broker leads. Keep it on"
                     + " a private network and never expose it to clients, because anyone who can connect could"
                     + " impersonate a replica. If neither this key nor controller.quorum.voters is set, the node"
@@ -84,39 +72,28 @@ public final class NodeKeys {
     public static final ConfigKey<List<HostPort>> ADVERTISED_INTER_BROKER_LISTENER = key(
             "advertised.inter.broker.listener",
             listOf("host:port", true, HostPort::parse),
-            "",
-            "",
             "The address that the node advertises to other brokers. If not set, inter.broker.listener is used.");
     public static final ConfigKey<HostPort> ADMIN_LISTENER = key(
             "admin.listener",
             ADDRESS,
             "127.0.0.1:9644",
-            "",
             "The address of the HTTP server, which serves the console at /, the [REST API](../guides/http.md) at"
                     + " /v1, and /metrics, /healthz and /readyz.");
     public static final ConfigKey<String> METRICS_PASSWORD_FILE = key(
             "metrics.password.file",
             ConfigType.text(),
-            "",
-            "",
             "A file with the password, of at least 16 characters, that /metrics requires from the user `metrics`."
                     + " If empty, metrics are public.");
     public static final ConfigKey<List<String>> HTTP_HOST_NAMES = key(
             "http.host.names",
-            listOf("a list of host names", true, name -> {
-                ConfigType.require(name.matches("[A-Za-z0-9_.-]+"));
-                return name;
-            }),
-            "",
-            "",
+            listOf("a list of host names", true, checked(name -> name.matches("[A-Za-z0-9_.-]+"))),
             "Additional host names that browsers use to reach admin.listener. The name localhost and the"
                     + " hosts in listeners and advertised.listeners are always allowed. The /v1 API rejects"
                     + " requests for any other name, because it could belong to a third-party site.");
     public static final ConfigKey<Integer> HTTP_MEMORY_PERCENT = key(
             "http.memory.percent",
-            integer(1, 50),
+            integer(1, 50).in("% of the heap"),
             MemoryShare.HTTP_BODIES.defaultPercent(),
-            "% of the heap",
             "The memory limit for HTTP request bodies and unsent responses. The effective limit is at"
                     + " least 32 MiB. One authenticated user may use half of it.");
 
@@ -124,111 +101,98 @@ public final class NodeKeys {
             "log.dirs",
             listOf("a list of directories", false, t -> t),
             "./braid-data",
-            "",
             "The directories that store the logs of the shards. The --data option of braid start sets this key.");
     public static final ConfigKey<FlushMode> FLUSH = key(
             "flush",
             oneOf(FlushMode.class),
             "replicated",
-            "",
             "Determines when a write is acknowledged. With `replicated`, a write is acknowledged once it"
                     + " is in the page cache of the in-sync replicas. It survives a process crash, and it survives"
                     + " a power failure if one of those replicas keeps power. With `group`, a write is acknowledged"
                     + " after an fsync that it shares with concurrent writes, and it survives a power failure.");
     public static final ConfigKey<Integer> LOG_FLUSH_BYTES = key(
             "log.flush.bytes",
-            integer(64 << 10, Integer.MAX_VALUE),
+            integer(64 << 10, Integer.MAX_VALUE).in("bytes"),
             "16777216",
-            "bytes",
             "The number of bytes written to a shard that triggers a background fsync.");
     public static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MS = key(
                     "log.flush.interval.ms",
-                    atMost(3_600_000L, 10L),
+                    atMost(3_600_000L, 10L).in("ms"),
                     "5000",
-                    "ms",
                     "The maximum time that written data waits for a background fsync.")
             .atRunTime();
     public static final ConfigKey<Integer> LOG_SEGMENT_BYTES = key(
                     "log.segment.bytes",
-                    atMost(1 << 30, MIB),
+                    atMost(1 << 30, MIB).in("bytes"),
                     "134217728",
-                    "bytes",
                     "The maximum size of a segment in a shard's log.")
             .atRunTime();
     public static final ConfigKey<Integer> LOG_SEGMENT_INITIAL_BYTES = key(
             "log.segment.initial.bytes",
-            integer(MIB, 1 << 30),
+            integer(MIB, 1 << 30).in("bytes"),
             "1048576",
-            "bytes",
             "The size of the first segment in a shard's log. The size doubles after each segment that"
                     + " fills up, up to log.segment.bytes.");
     public static final ConfigKey<Long> LOG_ROLL_MS = key(
                     "log.roll.ms",
-                    longInteger(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE).in("ms"),
                     "604800000",
-                    "ms",
                     "A segment is sealed when its oldest record reaches this age.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CHECKPOINT_BYTES = key(
             "log.checkpoint.bytes",
-            longInteger(MIB, Long.MAX_VALUE),
+            longInteger(MIB, Long.MAX_VALUE).in("bytes"),
             "33554432",
-            "bytes",
             "The number of bytes written to a shard's log between two checkpoints of its tables. This"
                     + " bounds the data that a restart replays.");
     public static final ConfigKey<Long> LOG_MIN_FREE_BYTES = key(
             "log.min.free.bytes",
-            longInteger(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE).in("bytes"),
             "67108864",
-            "bytes",
             "The minimum free space in a log directory. Below it, the directory becomes read-only:"
                     + " producers receive an error, and reads continue.");
     public static final ConfigKey<Integer> RECOVERY_THREADS = key(
                     "num.recovery.threads.per.data.dir",
-                    integer(1, 256),
+                    integer(1, 256).in("threads"),
                     "2",
-                    "threads",
                     "The number of shards per log directory that are recovered concurrently. If it is not set, the"
                             + " broker uses one thread per core instead, but at most one per 60 MiB of direct memory. Dynamic updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Long> PRODUCER_ID_EXPIRATION_MS = key(
                     "producer.id.expiration.ms",
-                    longInteger(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE).in("ms"),
                     "86400000",
-                    "ms",
                     "The idle time after which the broker discards the sequence state of an idempotent producer.")
             .atRunTime();
-    public static final ConfigKey<Long> PRODUCER_STATE_MAX_BYTES = key(
-                    "producer.state.max.bytes", longInteger(MIB, Long.MAX_VALUE), "67108864", "bytes", "")
-            .ignored(MemoryKeys.PRODUCERS_ON_DISK);
+    public static final ConfigKey<Long> PRODUCER_STATE_MAX_BYTES = ConfigKey.unused(
+            "producer.state.max.bytes",
+            longInteger(MIB, Long.MAX_VALUE).in("bytes"),
+            "67108864",
+            MemoryKeys.PRODUCERS_ON_DISK);
     public static final ConfigKey<Long> RETENTION_CHECK_INTERVAL_MS = key(
             "log.retention.check.interval.ms",
-            longInteger(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE).in("ms"),
             "30000",
-            "ms",
             "The interval at which the broker checks for records that are eligible for deletion.");
 
     public static final ConfigKey<Integer> NUM_NETWORK_THREADS = key(
                     "num.network.threads",
-                    integer(0, 256),
+                    integer(0, 256).in("threads"),
                     "0",
-                    "threads",
                     "The number of event loops for the client listeners. The value 0 means one per core, but at most one per 60 MiB of direct memory. Dynamic"
                             + " updates are accepted but have no effect.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS = key(
                     "max.connections",
-                    integer(1, Integer.MAX_VALUE),
+                    integer(1, Integer.MAX_VALUE).in("connections"),
                     "100000",
-                    "connections",
                     "The maximum number of client connections to this node. Further connections are closed immediately."
                             + " The node lowers the limit if its file descriptors do not suffice, and logs event=max_connections_lowered.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = key(
                     "max.connections.per.ip",
-                    integer(0, Integer.MAX_VALUE),
+                    integer(0, Integer.MAX_VALUE).in("connections"),
                     "2147483647",
-                    "connections",
                     "The maximum number of client connections from one IP address. Further connections are closed"
                             + " immediately. The value 0 allows only the addresses in max.connections.per.ip.overrides.")
             .atRunTime();
@@ -236,97 +200,80 @@ public final class NodeKeys {
                     "max.connections.per.ip.overrides",
                     ConfigType.of(
                             Wire.STRING, "a list of host:connections, such as 10.0.0.7:100", AddressLimit::parseList),
-                    "",
-                    "",
                     "Overrides of max.connections.per.ip for individual IP addresses or host names. Host names"
                             + " are resolved when the key is set.")
             .atRunTime();
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_USER = key(
                     "max.connections.per.user",
-                    integer(0, Integer.MAX_VALUE),
+                    integer(0, Integer.MAX_VALUE).in("connections"),
                     "0",
-                    "connections",
                     "The maximum number of client connections for one authenticated user. Further connections are"
                             + " closed after authentication. The value 0 means 90% of the node's limit. The limit does not"
                             + " apply to ANONYMOUS.")
             .atRunTime();
     public static final ConfigKey<Long> CONNECTIONS_MAX_IDLE_MS = key(
             "connections.max.idle.ms",
-            longInteger(-1, Long.MAX_VALUE),
+            longInteger(-1, Long.MAX_VALUE).in("ms"),
             "600000",
-            "ms",
             "The time after which an idle connection is closed. The value -1 disables the timeout.");
     public static final ConfigKey<Integer> SOCKET_REQUEST_MAX_BYTES = key(
             "socket.request.max.bytes",
-            integer(1024, Integer.MAX_VALUE),
+            integer(1024, Integer.MAX_VALUE).in("bytes"),
             "104857600",
-            "bytes",
             "The maximum size of a request. A connection that sends a larger request is closed.");
     public static final ConfigKey<Integer> SOCKET_SEND_BUFFER_BYTES = key(
             "socket.send.buffer.bytes",
-            integer(-1, Integer.MAX_VALUE),
+            integer(-1, Integer.MAX_VALUE).in("bytes"),
             "-1",
-            "bytes",
             "The size of the send buffer (SO_SNDBUF) of client connections. The value -1 uses the OS default.");
     public static final ConfigKey<Integer> SOCKET_RECEIVE_BUFFER_BYTES = key(
             "socket.receive.buffer.bytes",
-            integer(-1, Integer.MAX_VALUE),
+            integer(-1, Integer.MAX_VALUE).in("bytes"),
             "-1",
-            "bytes",
             "The size of the receive buffer (SO_RCVBUF) of client connections. The value -1 uses the OS default.");
     public static final ConfigKey<Integer> SOCKET_LISTEN_BACKLOG = key(
             "socket.listen.backlog.size",
-            integer(1, 65535),
+            integer(1, 65535).in("connections"),
             "4096",
-            "connections",
             "The maximum number of connections that can wait to be accepted on each client listener.");
     public static final ConfigKey<Long> QUEUED_MAX_REQUEST_BYTES = key(
             "queued.max.request.bytes",
             ConfigType.of(
-                    ConfigType.Wire.LONG,
-                    "an integer of at least " + MIB + ", or -1 for the highest possible limit",
-                    text -> {
-                        long bytes = Long.parseLong(text);
-                        ConfigType.require(bytes == -1 || bytes >= MIB);
-                        return bytes;
-                    }),
+                            ConfigType.Wire.LONG,
+                            "an integer of at least " + MIB + ", or -1 for the highest possible limit",
+                            checked(Long::parseLong, bytes -> bytes == -1 || bytes >= MIB))
+                    .in("bytes"),
             "268435456",
-            "bytes",
             "The maximum total size of the requests in memory, across all connections. Above the limit,"
                     + " the node stops reading from connections until some requests complete. The limit is capped"
                     + " at an eighth of the direct memory, or at a quarter if you set this key.");
     public static final ConfigKey<Long> CONNECTION_MAX_RESPONSE_BYTES = key(
             "connection.max.response.bytes",
-            longInteger(64 << 10, Long.MAX_VALUE),
+            longInteger(64 << 10, Long.MAX_VALUE).in("bytes"),
             "16777216",
-            "bytes",
             "The maximum size of the unsent responses on one connection. Above the limit, the node stops"
                     + " reading from the connection until they drain.");
 
     public static final ConfigKey<Integer> SHARD_THREADS = key(
             "shard.threads",
-            integer(1, 256),
+            integer(1, 256).in("threads"),
             "4",
-            "threads",
             "The number of threads that own the shards and append to their logs.");
     public static final ConfigKey<Integer> IO_THREADS = key(
                     "num.io.threads",
-                    integer(1, 1024),
+                    integer(1, 1024).in("threads"),
                     "8",
-                    "threads",
                     "The number of threads for requests that may block on disk I/O.")
             .atRunTime();
     public static final ConfigKey<Integer> FETCH_MAX_BYTES = key(
             "fetch.max.bytes",
-            integer(1024, Integer.MAX_VALUE),
+            integer(1024, Integer.MAX_VALUE).in("bytes"),
             "57671680",
-            "bytes",
             "The maximum size of a fetch response.");
     public static final ConfigKey<Long> FETCH_INFLIGHT_MAX_BYTES = key(
             "fetch.inflight.max.bytes",
-            longInteger(MIB, Long.MAX_VALUE),
+            longInteger(MIB, Long.MAX_VALUE).in("bytes"),
             "268435456",
-            "bytes",
             "The memory limit for records that have been read for fetch requests but not yet sent. Above"
                     + " the limit, responses shrink to 64 KiB. The limit is capped at an eighth of the direct"
                     + " memory.");
@@ -337,31 +284,38 @@ public final class NodeKeys {
             "replica.selector.class",
             oneOf(LEADER_SELECTOR, "org.apache.kafka.common.replica.RackAwareReplicaSelector"),
             LEADER_SELECTOR,
-            "",
             "Selects the replica that serves consumers that set client.rack. With"
                     + " RackAwareReplicaSelector, a consumer outside the leader's rack reads from an in-sync"
                     + " replica whose broker.rack matches its own.");
     public static final ConfigKey<Integer> MAX_FETCH_SESSIONS = key(
             "max.incremental.fetch.session.cache.slots",
-            integer(0, Integer.MAX_VALUE),
+            integer(0, Integer.MAX_VALUE).in("sessions"),
             "10000",
-            "sessions",
             "The maximum number of incremental fetch sessions. Further clients fetch without a session.");
     public static final ConfigKey<Integer> MAX_REQUEST_PARTITIONS = key(
             "max.request.partition.size.limit",
-            integer(1, Integer.MAX_VALUE),
+            integer(1, Integer.MAX_VALUE).in("partitions"),
             "2000",
-            "partitions",
             "The maximum number of partitions in one page of a DescribeTopicPartitions response.");
 
-    public static final ConfigTable TABLE = KafkaKeys.rejectUnsupported(ConfigTable.builder("node"))
-            .listenerKeys(SslKeys.all())
-            .listenerKeys(SslKeys.UNUSED)
-            .listenerKeys(SaslKeys.all())
-            .listenerKeys(SaslKeys.UNUSED)
-            .listenerKeys(List.of(ListenerKeys.GATEWAY, ListenerKeys.DIRECT))
-            .section("Node", "", NODE_ID, PROCESS_ROLES, BROKER_RACK)
-            .section(
+    private static final List<ConfigKey<?>> LOG_KEYS = List.of(
+            LOG_DIRS,
+            FLUSH,
+            LOG_FLUSH_BYTES,
+            LOG_FLUSH_INTERVAL_MS,
+            LOG_SEGMENT_BYTES,
+            LOG_SEGMENT_INITIAL_BYTES,
+            LOG_ROLL_MS,
+            LOG_CHECKPOINT_BYTES,
+            LOG_MIN_FREE_BYTES,
+            RECOVERY_THREADS,
+            PRODUCER_ID_EXPIRATION_MS,
+            PRODUCER_STATE_MAX_BYTES,
+            RETENTION_CHECK_INTERVAL_MS);
+
+    private static final List<ConfigTable.Section> SECTIONS = List.of(
+            section("Node", "", NODE_ID, PROCESS_ROLES, BROKER_RACK),
+            section(
                     "Listeners",
                     "Omit the host to bind to all interfaces.",
                     LISTENERS,
@@ -374,68 +328,19 @@ public final class NodeKeys {
                     ADMIN_LISTENER,
                     HTTP_HOST_NAMES,
                     METRICS_PASSWORD_FILE,
-                    HTTP_MEMORY_PERCENT)
-            .section(
+                    HTTP_MEMORY_PERCENT),
+            section(
                     "Gateways",
                     "Set `listener.name.NAME.gateway=true`, with the name in lower case, to make a listener a"
                             + " [gateway](../concepts/routing.md). Its clients only need to reach this node. Set"
                             + " `listener.name.NAME.gateway.direct` to the name of another listener to let Braid's own"
                             + " clients try that listener's addresses once. If they can reach all brokers there, they stop"
                             + " using the gateway.",
-                    GatewayKeys.all())
-            .section("Schema registry", "", SchemaRegistryKeys.all())
-            .section(
-                    "Log",
-                    "",
-                    LOG_DIRS,
-                    FLUSH,
-                    LOG_FLUSH_BYTES,
-                    LOG_FLUSH_INTERVAL_MS,
-                    LOG_SEGMENT_BYTES,
-                    LOG_SEGMENT_INITIAL_BYTES,
-                    LOG_ROLL_MS,
-                    LOG_CHECKPOINT_BYTES,
-                    LOG_MIN_FREE_BYTES,
-                    RECOVERY_THREADS,
-                    PRODUCER_ID_EXPIRATION_MS,
-                    PRODUCER_STATE_MAX_BYTES,
-                    RETENTION_CHECK_INTERVAL_MS,
-                    CleanerKeys.ENABLE,
-                    CleanerKeys.BACKOFF_MS,
-                    CleanerKeys.DEDUPE_BUFFER_BYTES,
-                    CleanerKeys.DEDUPE_LOAD_FACTOR,
-                    CleanerKeys.MAX_BYTES_PER_SECOND,
-                    CleanerKeys.IO_BUFFER_BYTES,
-                    RewriteKeys.THREADS,
-                    RewriteKeys.BYTES_PER_SECOND,
-                    RewriteKeys.MIN_DEAD_RATIO,
-                    RewriteKeys.ERASE_DEADLINE_MS,
-                    RewriteKeys.MAX_DEAD_AGE_MS,
-                    RewriteKeys.SORT_AFTER_MS,
-                    RewriteKeys.MERGE_SEGMENTS,
-                    RewriteKeys.INTERVAL_MS)
-            .section(
-                    "Topic defaults",
-                    "",
-                    TopicDefaultKeys.NUM_PARTITIONS,
-                    TopicDefaultKeys.DEFAULT_REPLICATION_FACTOR,
-                    TopicDefaultKeys.AUTO_CREATE_TOPICS,
-                    TopicDefaultKeys.DELETE_TOPIC_ENABLE,
-                    TopicDefaultKeys.MAX_TOPIC_PARTITIONS,
-                    TopicDefaultKeys.MESSAGE_MAX_BYTES,
-                    TopicDefaultKeys.MIN_INSYNC_REPLICAS,
-                    TopicDefaultKeys.LOG_CLEANUP_POLICY,
-                    TopicDefaultKeys.LOG_RETENTION_MS,
-                    TopicDefaultKeys.LOG_RETENTION_BYTES,
-                    TopicDefaultKeys.LOG_CLEANER_DELETE_RETENTION_MS,
-                    TopicDefaultKeys.LOG_CLEANER_MIN_COMPACTION_LAG_MS,
-                    TopicDefaultKeys.LOG_CLEANER_MAX_COMPACTION_LAG_MS,
-                    TopicDefaultKeys.LOG_CLEANER_MIN_CLEANABLE_RATIO,
-                    TopicDefaultKeys.LOG_TIMESTAMP_TYPE,
-                    TopicDefaultKeys.LOG_TIMESTAMP_BEFORE_MAX_MS,
-                    TopicDefaultKeys.LOG_TIMESTAMP_AFTER_MAX_MS,
-                    TopicDefaultKeys.COMPRESSION_TYPE)
-            .section(
+                    declaredIn(GatewayKeys.class)),
+            section("Schema registry", "", declaredIn(SchemaRegistryKeys.class)),
+            section("Log", "", concat(LOG_KEYS, declaredIn(CleanerKeys.class), declaredIn(RewriteKeys.class))),
+            section("Topic defaults", "", TopicDefaultKeys.withEffect(true)),
+            section(
                     "Network",
                     "",
                     NUM_NETWORK_THREADS,
@@ -449,13 +354,13 @@ public final class NodeKeys {
                     SOCKET_RECEIVE_BUFFER_BYTES,
                     SOCKET_LISTEN_BACKLOG,
                     QUEUED_MAX_REQUEST_BYTES,
-                    CONNECTION_MAX_RESPONSE_BYTES)
-            .section(
+                    CONNECTION_MAX_RESPONSE_BYTES),
+            section(
                     "Memory for requests and responses",
                     "If a listener authenticates clients, one user can use at most three quarters of the part of"
                             + " each budget that other users leave free. See [protocol](protocol.md#memory).",
-                    MemoryKeys.all())
-            .section(
+                    declaredIn(MemoryKeys.class)),
+            section(
                     "Produce and fetch",
                     "",
                     SHARD_THREADS,
@@ -464,143 +369,79 @@ public final class NodeKeys {
                     FETCH_INFLIGHT_MAX_BYTES,
                     REPLICA_SELECTOR_CLASS,
                     MAX_FETCH_SESSIONS,
-                    MAX_REQUEST_PARTITIONS)
-            .section(
-                    "Groups and committed offsets",
-                    "",
-                    GroupBounds.interleave(
-                            CoordinatorKeys.MIN_SESSION_TIMEOUT_MS,
-                            CoordinatorKeys.MAX_SESSION_TIMEOUT_MS,
-                            CoordinatorKeys.INITIAL_REBALANCE_DELAY_MS,
-                            CoordinatorKeys.MAX_SIZE,
-                            CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS,
-                            CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS,
-                            CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS,
-                            CoordinatorKeys.CONSUMER_MAX_SIZE,
-                            CoordinatorKeys.CONSUMER_ASSIGNORS,
-                            CoordinatorKeys.CONSUMER_MIGRATION_POLICY,
-                            CoordinatorKeys.OFFSETS_RETENTION_MINUTES,
-                            CoordinatorKeys.OFFSETS_CHECK_INTERVAL_MS,
-                            CoordinatorKeys.OFFSET_METADATA_MAX_BYTES,
-                            CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS,
-                            CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR,
-                            CoordinatorKeys.OFFSETS_MAX_DISK_BYTES,
-                            CoordinatorKeys.STATE_MAX_HEAP_PERCENT,
-                            CoordinatorKeys.LOAD_MAX_HEAP_PERCENT))
-            .section(
-                    "Transactions",
-                    "",
-                    TransactionKeys.MAX_TIMEOUT_MS,
-                    TransactionKeys.ID_EXPIRATION_MS,
-                    TransactionKeys.EXPIRATION_INTERVAL_MS,
-                    TransactionKeys.TOPIC_PARTITIONS,
-                    TransactionKeys.TOPIC_REPLICATION_FACTOR)
-            .section("Streams groups", "", StreamsGroupKeys.all())
-            .section("Share groups", "", ShareGroupKeys.all())
-            .section("Object storage and backups", "Use the same values on all brokers.", RemoteStorageKeys.all())
-            .section(
-                    "Replication",
-                    "",
-                    ReplicationKeys.FETCH_MAX_BYTES,
-                    ReplicationKeys.FETCH_WAIT_MAX_MS,
-                    ReplicationKeys.LAG_TIME_MAX_MS,
-                    ReplicationKeys.SLOW_DISK_THRESHOLD_MS,
-                    ReplicationKeys.CATCH_UP_BYTES_PER_SECOND,
-                    ReplicationKeys.FOLLOWER_THROTTLED_RATE,
-                    ReplicationKeys.MOVE_MAX_CONCURRENT,
-                    ReplicationKeys.PROMOTION_QUIET_MS,
-                    ReplicationKeys.ERASE_DELAY_MS)
-            .section(
+                    MAX_REQUEST_PARTITIONS),
+            section("Groups and committed offsets", "", GroupBounds.interleave(declaredIn(CoordinatorKeys.class))),
+            section("Transactions", "", declaredIn(TransactionKeys.class)),
+            section("Streams groups", "", GroupBounds.interleave(declaredIn(StreamsGroupKeys.class))),
+            section("Share groups", "", GroupBounds.interleave(declaredIn(ShareGroupKeys.class))),
+            section(
+                    "Object storage and backups",
+                    "Use the same values on all brokers.",
+                    declaredIn(RemoteStorageKeys.class)),
+            section("Replication", "", declaredIn(ReplicationKeys.class)),
+            section(
                     "Balancer",
                     "See [balancing](../guides/balancing.md). Set these keys on the controllers, or dynamically for all brokers.",
-                    BalancerKeys.all())
-            .section(
-                    "Metadata quorum",
-                    "",
-                    QuorumKeys.VOTERS,
-                    QuorumKeys.BOOTSTRAP_SERVERS,
-                    QuorumKeys.METADATA_LOG_DIR,
-                    QuorumKeys.ELECTION_TIMEOUT_MS,
-                    QuorumKeys.REQUEST_TIMEOUT_MS,
-                    QuorumKeys.BROKER_HEARTBEAT_INTERVAL_MS,
-                    QuorumKeys.BROKER_SESSION_TIMEOUT_MS,
-                    QuorumKeys.SHARDS_PER_POOL,
-                    QuorumKeys.MIN_BROKERS_FOR_POOL,
-                    QuorumKeys.MAX_PINNED_SHARDS,
-                    QuorumKeys.AUTO_LEADER_REBALANCE,
-                    QuorumKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS,
-                    QuorumKeys.RAFT_TLS_KEY,
-                    QuorumKeys.RAFT_TLS_CERTIFICATE,
-                    QuorumKeys.RAFT_TLS_AUTHORITY)
-            .section(
+                    BalancerKeys.all()),
+            section("Metadata quorum", "", declaredIn(QuorumKeys.class)),
+            section(
                     "TLS for clients",
                     "These keys apply to listeners that use `SSL` or `SASL_SSL`. To set a key for one listener"
                             + " only, use `listener.name.NAME.KEY`, with the name in lower case. The node reloads the files"
                             + " when they change. See [security](../guides/security.md) for how to create them.",
-                    SslKeys.all())
-            .section(
+                    declaredIn(SslKeys.class)),
+            section(
                     "SASL authentication",
                     "These keys apply to listeners that use `SASL_SSL` or `SASL_PLAINTEXT`. Use"
                             + " `listener.name.NAME.KEY` to set a key for one listener, and"
                             + " `listener.name.NAME.MECHANISM.KEY` to set it for one mechanism of that listener.",
-                    SaslKeys.all())
-            .section(
+                    declaredIn(SaslKeys.class)),
+            section(
                     "Logins of links",
                     "See [Kerberos and login plugins](../guides/migrate.md#kerberos-and-login-plugins).",
-                    SaslKeys.LINK_LOGINS,
-                    SaslKeys.LINK_SECRET)
-            .section(
+                    declaredIn(LinkLoginKeys.class)),
+            section(
                     "Delegation tokens",
                     "See [delegation tokens](../guides/security.md#delegation-tokens).",
-                    DelegationTokenKeys.all())
-            .section("Live streams", "See [live streams](../guides/live-streams.md).", StreamKeys.all())
-            .section(
-                    "TLS between nodes",
-                    "",
-                    TlsKeys.KEY,
-                    TlsKeys.CERTIFICATE,
-                    TlsKeys.AUTHORITY,
-                    TlsKeys.FROM_LISTENERS,
-                    TlsKeys.ALLOW_PLAINTEXT)
-            .section(
+                    declaredIn(DelegationTokenKeys.class)),
+            section("Live streams", "See [live streams](../guides/live-streams.md).", declaredIn(StreamKeys.class)),
+            section("TLS between nodes", "", declaredIn(TlsKeys.class)),
+            section(
                     "Kafka's listeners between nodes",
                     "Nodes connect to each other on dedicated listeners, whose addresses and security they"
                             + " [derive from these keys](../guides/from-kafka.md#ports).",
-                    KafkaKeys.CONTROLLER_LISTENER_NAMES,
-                    KafkaKeys.INTER_BROKER_LISTENER_NAME,
-                    KafkaKeys.INTER_BROKER_SECURITY)
-            .section(
+                    declaredIn(KafkaKeys.class)),
+            section(
                     "Client telemetry",
                     "See [client metrics](../guides/monitor.md#client-metrics). One user can use only a share of the limits for all clients, as for memory.",
-                    TelemetryKeys.all())
-            .section("Access control", "", AccessKeys.AUTHORIZER, AccessKeys.SUPER_USERS, AccessKeys.ALLOW_WITHOUT_ACL)
-            .section(
-                    "Topic defaults that have no effect",
-                    "",
-                    TopicDefaultKeys.UNCLEAN_LEADER_ELECTION,
-                    TopicDefaultKeys.COMPRESSION_GZIP_LEVEL,
-                    TopicDefaultKeys.COMPRESSION_LZ4_LEVEL,
-                    TopicDefaultKeys.COMPRESSION_ZSTD_LEVEL,
-                    TopicDefaultKeys.LOG_INDEX_SIZE_MAX_BYTES,
-                    TopicDefaultKeys.LOG_INDEX_INTERVAL_BYTES,
-                    TopicDefaultKeys.LOG_SEGMENT_DELETE_DELAY_MS,
-                    TopicDefaultKeys.LOG_PREALLOCATE,
-                    TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES)
-            .section(
+                    declaredIn(TelemetryKeys.class)),
+            section("Access control", "", declaredIn(AccessKeys.class)),
+            section("Topic defaults that have no effect", "", TopicDefaultKeys.withEffect(false)),
+            section(
                     "Kafka keys that have no effect",
                     "These keys are accepted so that configuration files and tools written for Kafka work. The"
                             + " node logs any that are set when it starts. Kafka keys that cannot be ignored safely, such"
                             + " as `create.topic.policy.class.name`, are rejected.",
-                    Stream.of(KafkaKeys.UNUSED, SslKeys.UNUSED, SaslKeys.UNUSED)
-                            .flatMap(List::stream)
-                            .toList())
-            .alias(ConfigAlias.name("broker.id", NODE_ID))
-            .alias(ConfigAlias.name("log.dir", LOG_DIRS))
-            .alias(ConfigAlias.name("reader.threads", IO_THREADS))
-            .alias(ConfigAlias.unit("log.retention.minutes", TopicDefaultKeys.LOG_RETENTION_MS, "minutes", 60_000))
-            .alias(ConfigAlias.unit("log.retention.hours", TopicDefaultKeys.LOG_RETENTION_MS, "hours", 3_600_000))
-            .alias(ConfigAlias.unit("log.roll.hours", LOG_ROLL_MS, "hours", 3_600_000))
-            .build();
+                    concat(KafkaKeys.UNUSED, SslKeys.UNUSED, SaslKeys.UNUSED)));
+
+    /** A key takes precedence over its aliases, and an earlier alias over a later one. */
+    private static final List<ConfigAlias> ALIASES = List.of(
+            ConfigAlias.name("broker.id", NODE_ID),
+            ConfigAlias.name("log.dir", LOG_DIRS),
+            ConfigAlias.name("reader.threads", IO_THREADS),
+            ConfigAlias.unit("log.retention.minutes", TopicDefaultKeys.LOG_RETENTION_MS, "minutes", 60_000),
+            ConfigAlias.unit("log.retention.hours", TopicDefaultKeys.LOG_RETENTION_MS, "hours", 3_600_000),
+            ConfigAlias.unit("log.roll.hours", LOG_ROLL_MS, "hours", 3_600_000));
+
+    private static final List<ConfigKey<?>> PER_LISTENER = concat(
+            declaredIn(SslKeys.class),
+            SslKeys.UNUSED,
+            declaredIn(SaslKeys.class),
+            SaslKeys.UNUSED,
+            List.of(ListenerKeys.GATEWAY, ListenerKeys.DIRECT));
+
+    public static final ConfigTable TABLE =
+            new ConfigTable("node", SECTIONS, ALIASES, KafkaKeys.UNSUPPORTED, PER_LISTENER);
 
     private NodeKeys() {}
 }

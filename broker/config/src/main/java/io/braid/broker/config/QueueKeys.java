@@ -6,6 +6,7 @@ import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
+import static io.braid.broker.config.ConfigType.text;
 
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -30,16 +31,12 @@ public final class QueueKeys {
             "The minimum time between two assignments. The value must be within the broker's limits.");
     public static final ConfigKey<Integer> RECORD_LOCK_DURATION_MS = key(
                     "share.record.lock.duration.ms",
-                    integer(1000, Integer.MAX_VALUE),
-                    "30000",
-                    "ms",
+                    integer(1000, Integer.MAX_VALUE).in("ms"),
                     "The time for which a member holds the lock on an acquired record. The value must be within the broker's limits.")
             .defaultFrom(ShareGroupKeys.RECORD_LOCK_DURATION_MS);
     public static final ConfigKey<Integer> DELIVERY_COUNT_LIMIT = key(
                     "share.delivery.count.limit",
-                    integer(2, 100),
-                    "5",
-                    "deliveries",
+                    integer(2, 100).in("deliveries"),
                     "The maximum number of delivery attempts for a record. The value must be within the broker's limits.")
             .defaultFrom(ShareGroupKeys.DELIVERY_COUNT_LIMIT);
     public static final ConfigKey<Integer> PARTITION_MAX_RECORD_LOCKS =
@@ -48,12 +45,11 @@ public final class QueueKeys {
                     "The maximum number of records per partition that members can lock at the same time. The value must be within the broker's limits.");
     public static final ConfigKey<Integer> TENANT_MAX_RECORD_LOCKS = key(
             "share.tenant.max.record.locks",
-            integer(0, 10_000),
+            integer(0, 10_000).in("records"),
             "0",
-            "records",
             "The maximum number of records of one tenant that members can lock in each partition of a view. The value 0 means half of share.partition.max.record.locks.");
-    public static final ConfigKey<Boolean> RENEW_ACKNOWLEDGE_ENABLE = key(
-            "share.renew.acknowledge.enable", bool(), "true", "", "Whether members can renew the lock on a record.");
+    public static final ConfigKey<Boolean> RENEW_ACKNOWLEDGE_ENABLE =
+            key("share.renew.acknowledge.enable", bool(), "true", "Whether members can renew the lock on a record.");
     public static final ConfigKey<Long> AUTO_OFFSET_RESET = key(
             "share.auto.offset.reset",
             ConfigType.of(
@@ -61,86 +57,50 @@ public final class QueueKeys {
                     "latest, earliest, or by_duration: followed by an ISO 8601 duration such as PT1H",
                     QueueKeys::startAgeMs),
             "latest",
-            "",
             "The position from which a new share group starts to consume.");
     public static final ConfigKey<String> ISOLATION_LEVEL = key(
             "share.isolation.level",
             oneOf("read_uncommitted", "read_committed"),
             "read_uncommitted",
-            "",
             "Controls whether records of open and aborted transactions are delivered.");
     public static final ConfigKey<QueueOrdering> ORDERING = key(
             "share.ordering",
             oneOf(QueueOrdering.class),
             "auto",
-            "",
             "The records that are delivered one at a time, in offset order: records with the same key, or all records of a source partition. The value auto means partition for a view, and none for other topics.");
     public static final ConfigKey<Boolean> DELAY_ENABLE =
-            key("share.delay.enable", bool(), "false", "", "Whether a record's headers can delay its delivery.");
+            key("share.delay.enable", bool(), "false", "Whether a record's headers can delay its delivery.");
     public static final ConfigKey<Long> RETRY_BACKOFF_MS = key(
             "share.retry.backoff.ms",
-            longInteger(0, MAX_BACKOFF_MS),
+            longInteger(0, MAX_BACKOFF_MS).in("ms"),
             "0",
-            "ms",
             "The wait before the second delivery of a record that was released or whose lock expired. The value 0 disables the backoff.");
     public static final ConfigKey<Long> RETRY_BACKOFF_MAX_MS = key(
             "share.retry.backoff.max.ms",
-            longInteger(0, MAX_BACKOFF_MS),
+            longInteger(0, MAX_BACKOFF_MS).in("ms"),
             "900000",
-            "ms",
             "The longest wait between two deliveries, before jitter. If share.retry.backoff.ms is larger, that value applies.");
     public static final ConfigKey<Double> RETRY_BACKOFF_MULTIPLIER = key(
             "share.retry.backoff.multiplier",
             decimal(1, 100),
             "2",
-            "",
             "The factor by which the wait grows with each delivery.");
     public static final ConfigKey<Double> RETRY_BACKOFF_JITTER = key(
             "share.retry.backoff.jitter",
             decimal(0, 1),
             "0.2",
-            "",
             "The largest fraction that is added to a wait at random.");
     public static final ConfigKey<String> DEAD_LETTER_TOPIC = key(
             "errors.deadletterqueue.topic.name",
-            ConfigType.of(
-                    ConfigType.Wire.STRING,
-                    "a valid topic name that does not start with __, or empty",
-                    QueueKeys::deadLetterTopic),
-            "",
-            "",
+            text("a valid topic name that does not start with __, or empty", QueueKeys::isDeadLetterTopic),
             "The topic for records that are rejected or out of attempts. Without a topic, they are discarded. Its name must start with the broker's errors.deadletterqueue.topic.name.prefix, and it must have errors.deadletterqueue.group.enable=true.");
     public static final ConfigKey<Boolean> DEAD_LETTER_COPY_RECORD = key(
             "errors.deadletterqueue.copy.record.enable",
             bool(),
             "false",
-            "",
             "Whether a dead letter has the key, value and headers of its record. Otherwise it only identifies the record.");
 
     private QueueKeys() {}
-
-    static ConfigKey<?>[] all() {
-        return new ConfigKey<?>[] {
-            SESSION_TIMEOUT_MS,
-            HEARTBEAT_INTERVAL_MS,
-            ASSIGNMENT_INTERVAL_MS,
-            RECORD_LOCK_DURATION_MS,
-            DELIVERY_COUNT_LIMIT,
-            PARTITION_MAX_RECORD_LOCKS,
-            TENANT_MAX_RECORD_LOCKS,
-            RENEW_ACKNOWLEDGE_ENABLE,
-            AUTO_OFFSET_RESET,
-            ISOLATION_LEVEL,
-            ORDERING,
-            DELAY_ENABLE,
-            RETRY_BACKOFF_MS,
-            RETRY_BACKOFF_MAX_MS,
-            RETRY_BACKOFF_MULTIPLIER,
-            RETRY_BACKOFF_JITTER,
-            DEAD_LETTER_TOPIC,
-            DEAD_LETTER_COPY_RECORD
-        };
-    }
 
     private static long startAgeMs(String text) {
         if (!text.startsWith(BY_DURATION)) {
@@ -156,8 +116,7 @@ public final class QueueKeys {
         }
     }
 
-    private static String deadLetterTopic(String name) {
-        ConfigType.require(name.isEmpty() || (Topic.isValid(name) && !name.startsWith("__")));
-        return name;
+    private static boolean isDeadLetterTopic(String name) {
+        return name.isEmpty() || (Topic.isValid(name) && !name.startsWith("__"));
     }
 }

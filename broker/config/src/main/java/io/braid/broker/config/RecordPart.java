@@ -27,19 +27,15 @@ public enum RecordPart {
         this.label = label;
         subjectKey = key(
                 label + ".schema.subject",
-                ConfigType.of(ConfigType.Wire.STRING, "a subject name of up to 255 characters", text -> {
-                    ConfigType.require(text.length() <= 255 && text.chars().noneMatch(Character::isISOControl));
-                    return text;
-                }),
-                "",
-                "",
+                ConfigType.text(
+                        "a subject name of up to 255 characters",
+                        text -> text.length() <= 255 && text.chars().noneMatch(Character::isISOControl)),
                 "The subject that holds the schemas of record " + label + "s. `TOPIC-" + label
                         + "` is the default, and otherwise becomes an alias for this subject.");
         validationKey = key(
                 label + ".schema.validation",
                 ConfigType.oneOf(SchemaValidation.class),
                 "none",
-                "",
                 "The validation of record " + label + "s. With `id`, each " + label + " must name a version of the"
                         + " subject. With `payload`, its data must match the schema.");
         strategyKey = key(
@@ -49,7 +45,6 @@ public enum RecordPart {
                         "one of TopicNameStrategy, RecordNameStrategy, TopicRecordNameStrategy",
                         text -> SubjectStrategy.named(text).orElseThrow(IllegalArgumentException::new)),
                 SubjectStrategy.TOPIC_NAME.label(),
-                "",
                 "The strategy of the " + label + " serializers. Validation also accepts the subjects `RECORD` with"
                         + " `RecordNameStrategy`, and `TOPIC-RECORD` with `TopicRecordNameStrategy`.");
     }

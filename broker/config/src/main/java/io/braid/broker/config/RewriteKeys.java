@@ -9,17 +9,15 @@ import static io.braid.broker.config.ConfigType.longInteger;
 public final class RewriteKeys {
     public static final ConfigKey<Integer> THREADS = key(
                     "log.cleaner.threads",
-                    integer(0, 256),
+                    integer(0, 256).in("logs"),
                     "1",
-                    "logs",
                     "The number of shard logs per directory that are rewritten concurrently. The value 0 disables"
                             + " rewriting, so space is freed only by deleting entire segments.")
             .atRunTime();
     public static final ConfigKey<Long> BYTES_PER_SECOND = key(
                     "log.rewrite.bytes.per.second",
-                    longInteger(1 << 20, Long.MAX_VALUE),
+                    longInteger(1 << 20, Long.MAX_VALUE).in("bytes"),
                     "50331648",
-                    "bytes",
                     "The maximum number of bytes per second that rewriting reads from one log directory. Reads by"
                             + " compaction use up to half of this budget. The limit does not apply while the disk is full.")
             .atRunTime();
@@ -27,41 +25,35 @@ public final class RewriteKeys {
             "log.rewrite.min.dead.ratio",
             decimal(0.01, 1),
             "0.5",
-            "",
             "The minimum fraction of a segment that a rewrite must free. A lower value uses less disk"
                     + " space but causes more writes.");
     public static final ConfigKey<Long> ERASE_DEADLINE_MS = key(
             "log.erase.deadline.ms",
             RemoteStorageKeys.ERASE_DEADLINE_MS.type(),
             "604800000",
-            "ms",
             "The time within which deleted records leave all replicas and the object store. It is also the default deadline"
                     + " of an erasure.");
     public static final ConfigKey<Long> MAX_DEAD_AGE_MS = key(
             "log.rewrite.max.dead.age.ms",
-            longInteger(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE).in("ms"),
             "362880000",
-            "ms",
             "The age of deleted data at which a segment is rewritten, regardless of how little space the"
                     + " rewrite frees. The default is 60% of log.erase.deadline.ms.");
     public static final ConfigKey<Long> SORT_AFTER_MS = key(
             "log.rewrite.sort.after.ms",
-            longInteger(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE).in("ms"),
             "86400000",
-            "ms",
             "The age at which a segment with interleaved partitions is sorted by partition, so that it"
                     + " can be read sequentially.");
     public static final ConfigKey<Integer> MERGE_SEGMENTS = key(
             "log.rewrite.merge.segments",
-            integer(2, 1000),
+            integer(2, 1000).in("segments"),
             "8",
-            "segments",
             "The number of adjacent small segments that are merged into one.");
     public static final ConfigKey<Long> INTERVAL_MS = key(
             "log.rewrite.interval.ms",
-            longInteger(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE).in("ms"),
             "15000",
-            "ms",
             "The minimum interval at which each log is checked for segments to rewrite.");
 
     private RewriteKeys() {}

@@ -1,6 +1,8 @@
 package io.braid.broker.config;
 
+import static io.braid.broker.config.ConfigKey.declaredIn;
 import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigTable.section;
 import static io.braid.broker.config.ConfigType.longInteger;
 
 /** The keys of a prefix rule: all topic keys, plus the keys that control topic creation and deletion. */
@@ -18,21 +20,17 @@ public final class RuleKeys {
 
     public static final ConfigKey<Long> EMPTY_RETENTION_MS = key(
             "empty.topic.retention.ms",
-            longInteger(-1, Long.MAX_VALUE),
+            longInteger(-1, Long.MAX_VALUE).in("ms"),
             "-1",
-            "ms",
             "The time after which a topic without records is deleted. The value -1 keeps empty topics.");
 
-    static final ConfigTable OWN = ConfigTable.builder("rule")
-            .section(
+    static final ConfigTable OWN = ConfigTable.of(
+            "rule",
+            section(
                     "Topic creation and deletion",
                     "A rule accepts these keys and all topic keys. Its name is a prefix followed by an asterisk,"
                             + " such as `devices.*`.",
-                    AUTO_CREATE,
-                    PARTITIONS,
-                    REPLICAS,
-                    EMPTY_RETENTION_MS)
-            .build();
+                    declaredIn(RuleKeys.class)));
 
     public static final ConfigTable TABLE = OWN.and(TopicKeys.TABLE);
 

@@ -13,22 +13,17 @@ public final class SchemaRegistryKeys {
             "schema.registry.url",
             ConfigType.listOf(
                     "a list of http or https URLs without credentials or a query", true, SchemaRegistryKeys::url),
-            "",
-            "",
             "The instances of a Confluent-compatible schema registry, with which the console and the REST API"
                     + " [decode records](../guides/records.md#decode-with-a-schema-registry). If not set, the node"
                     + " uses the built-in registry.");
     public static final ConfigKey<String> USER_INFO = key(
             "schema.registry.basic.auth.user.info",
             ConfigType.secret(),
-            "",
-            "",
             "The credentials for the schema registry, as USER:PASSWORD.");
     public static final ConfigKey<Integer> TIMEOUT_MS = key(
             "schema.registry.timeout.ms",
-            ConfigType.integer(100, 20_000),
+            ConfigType.integer(100, 20_000).in("ms"),
             "5000",
-            "ms",
             "The time allowed to fetch one schema with its references. After that, records are shown undecoded.");
 
     private SchemaRegistryKeys() {}
@@ -42,9 +37,5 @@ public final class SchemaRegistryKeys {
         String port = url.getAuthority().replaceFirst(".*?(?::([0-9]+))?$", "0$1");
         ConfigType.require(Integer.parseInt(port) <= MAX_PORT && url.getQuery() == null && url.getFragment() == null);
         return url;
-    }
-
-    static List<ConfigKey<?>> all() {
-        return List.of(URL, USER_INFO, TIMEOUT_MS);
     }
 }

@@ -1,7 +1,9 @@
 package io.braid.broker.config;
 
 import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigKey.unused;
 import static io.braid.broker.config.ConfigType.bool;
+import static io.braid.broker.config.ConfigType.checked;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.secret;
 import static io.braid.broker.config.ConfigType.text;
@@ -13,77 +15,54 @@ import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /** Kafka's keys for TLS on client listeners. Each can be set per listener. See {@link ListenerConfig}. */
 public final class SslKeys {
-    private static final ConfigType<String> STORE = ConfigType.of(Wire.STRING, "one of JKS, PKCS12, PEM", text -> {
-        String type = text.toUpperCase(Locale.ROOT);
-        ConfigType.require(List.of("JKS", "PKCS12", "PEM").contains(type));
-        return type;
-    });
+    private static final ConfigType<String> STORE = ConfigType.of(
+            Wire.STRING,
+            "one of JKS, PKCS12, PEM",
+            checked(text -> text.toUpperCase(Locale.ROOT), List.of("JKS", "PKCS12", "PEM")::contains));
 
     public static final ConfigKey<String> KEYSTORE_LOCATION = key(
             "ssl.keystore.location",
             text(),
-            "",
-            "",
             "The key store file with the private key and the certificate chain that the node presents to"
                     + " clients.");
     public static final ConfigKey<String> KEYSTORE_TYPE = key(
             "ssl.keystore.type",
             STORE,
             "JKS",
-            "",
             "The format of the key store. A PEM file contains the private key and its certificate chain.");
     public static final ConfigKey<String> KEYSTORE_PASSWORD = key(
-            "ssl.keystore.password",
-            secret(),
-            "",
-            "",
-            "The password of the key store file. PEM files have no store password.");
+            "ssl.keystore.password", secret(), "The password of the key store file. PEM files have no store password.");
     public static final ConfigKey<String> KEY_PASSWORD = key(
             "ssl.key.password",
             secret(),
-            "",
-            "",
             "The password of the private key, if it has a separate one. It is required for an encrypted PEM key.");
     public static final ConfigKey<String> KEYSTORE_KEY = key(
             "ssl.keystore.key",
             secret(),
-            "",
-            "",
             "The private key in PEM format, as an alternative to ssl.keystore.location. It requires"
                     + " ssl.keystore.type=PEM.");
     public static final ConfigKey<String> KEYSTORE_CHAIN = key(
-            "ssl.keystore.certificate.chain",
-            secret(),
-            "",
-            "",
-            "The certificate chain for ssl.keystore.key, in PEM format.");
+            "ssl.keystore.certificate.chain", secret(), "The certificate chain for ssl.keystore.key, in PEM format.");
     public static final ConfigKey<String> TRUSTSTORE_LOCATION = key(
             "ssl.truststore.location",
             text(),
-            "",
-            "",
             "The trust store file with the CA certificates that sign client certificates. If not set, the"
                     + " JVM's trusted certificates are used.");
     public static final ConfigKey<String> TRUSTSTORE_TYPE =
-            key("ssl.truststore.type", STORE, "JKS", "", "The format of the trust store.");
+            key("ssl.truststore.type", STORE, "JKS", "The format of the trust store.");
     public static final ConfigKey<String> TRUSTSTORE_PASSWORD = key(
             "ssl.truststore.password",
             secret(),
-            "",
-            "",
             "The password of the trust store file. If not set, the file is read without an integrity check.");
     public static final ConfigKey<String> TRUSTSTORE_CERTIFICATES = key(
             "ssl.truststore.certificates",
             secret(),
-            "",
-            "",
             "The trusted certificates in PEM format, as an alternative to ssl.truststore.location. They"
                     + " require ssl.truststore.type=PEM.");
     public static final ConfigKey<String> CLIENT_AUTH = key(
             "ssl.client.auth",
             oneOf("none", "requested", "required"),
             "none",
-            "",
             "Controls whether clients present a certificate. On a listener without SASL, the certificate"
                     + " determines the client's principal.");
     public static final ConfigKey<SslPrincipalMapper> PRINCIPAL_RULES = key(
@@ -93,49 +72,37 @@ public final class SslKeys {
                     "a comma-separated list of DEFAULT or RULE:pattern/replacement/[LU]",
                     SslPrincipalMapper::fromRules),
             "DEFAULT",
-            "",
             "The rules that map the distinguished name in a client certificate to a user name. The first"
                     + " matching rule applies. DEFAULT uses the full name, such as CN=alice,O=example.");
     public static final ConfigKey<List<String>> PROTOCOLS = key(
             "ssl.enabled.protocols",
-            ConfigType.listOf("a list of TLSv1.3, TLSv1.2 and older versions", false, text -> {
-                ConfigType.require(text.matches("TLSv1(\\.[123])?|SSLv3|SSLv2Hello"));
-                return text;
-            }),
+            ConfigType.listOf(
+                    "a list of TLSv1.3, TLSv1.2 and older versions",
+                    false,
+                    checked(text -> text.matches("TLSv1(\\.[123])?|SSLv3|SSLv2Hello"))),
             "TLSv1.2,TLSv1.3",
-            "",
             "The TLS versions that clients can use. Versions that the JVM disables are logged and not offered.");
     public static final ConfigKey<List<String>> CIPHERS = key(
             "ssl.cipher.suites",
             ConfigType.listOf("a list of JDK cipher suite names, such as TLS_AES_128_GCM_SHA256", true, text -> text),
-            "",
-            "",
             "The cipher suites that clients can use. If not set, the JVM's defaults apply.");
     public static final ConfigKey<String> PROVIDER = key(
             "ssl.provider",
             text(),
-            "",
-            "",
             "The TLS implementation: BoringSSL, or a JVM provider such as SunJSSE. If not set, it is"
                     + " [chosen based on the other settings](../guides/security.md#tls-for-clients).");
     public static final ConfigKey<String> KEYMANAGER_ALGORITHM = key(
             "ssl.keymanager.algorithm",
             text(),
             "SunX509",
-            "",
             "The algorithm with which the JVM selects a key from the key store.");
     public static final ConfigKey<String> TRUSTMANAGER_ALGORITHM = key(
-            "ssl.trustmanager.algorithm",
-            text(),
-            "PKIX",
-            "",
-            "The algorithm with which the JVM validates certificates.");
+            "ssl.trustmanager.algorithm", text(), "PKIX", "The algorithm with which the JVM validates certificates.");
 
     public static final ConfigKey<String> ENDPOINT_IDENTIFICATION = key(
             "ssl.endpoint.identification.algorithm",
             text(),
             "https",
-            "",
             "With cluster.tls.from.listeners, an empty value disables host name verification between nodes.");
 
     private static final String RENEWED = "A changed file is reloaded regardless of the names in the new certificate.";
@@ -152,30 +119,4 @@ public final class SslKeys {
             unused("ssl.allow.san.changes", bool(), "false", RENEWED));
 
     private SslKeys() {}
-
-    static List<ConfigKey<?>> all() {
-        return List.of(
-                KEYSTORE_LOCATION,
-                KEYSTORE_TYPE,
-                KEYSTORE_PASSWORD,
-                KEY_PASSWORD,
-                KEYSTORE_KEY,
-                KEYSTORE_CHAIN,
-                TRUSTSTORE_LOCATION,
-                TRUSTSTORE_TYPE,
-                TRUSTSTORE_PASSWORD,
-                TRUSTSTORE_CERTIFICATES,
-                CLIENT_AUTH,
-                PRINCIPAL_RULES,
-                PROTOCOLS,
-                CIPHERS,
-                PROVIDER,
-                KEYMANAGER_ALGORITHM,
-                TRUSTMANAGER_ALGORITHM,
-                ENDPOINT_IDENTIFICATION);
-    }
-
-    private static <T> ConfigKey<T> unused(String name, ConfigType<T> type, String defaultText, String reason) {
-        return key(name, type, defaultText, "", "").ignored(reason);
-    }
 }

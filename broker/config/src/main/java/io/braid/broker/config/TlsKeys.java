@@ -13,23 +13,17 @@ public final class TlsKeys {
     public static final ConfigKey<String> KEY = key(
             "cluster.tls.key.file",
             text(),
-            "",
-            "",
             "The file with this node's private key, in unencrypted PKCS #8 PEM format. If this key and"
                     + " the next two are set, controller.listener and inter.broker.listener use mutual TLS, and so"
                     + " do this node's connections to other nodes. Set it on all nodes of a cluster or on none.");
     public static final ConfigKey<String> CERTIFICATE = key(
             "cluster.tls.certificate.file",
             text(),
-            "",
-            "",
             "The PEM file with this node's certificate chain. The certificate must include the host names"
                     + " that other nodes use to reach this node.");
     public static final ConfigKey<String> AUTHORITY = key(
             "cluster.tls.authority.file",
             text(),
-            "",
-            "",
             "The PEM file with the CA certificates that sign the nodes' certificates. Anyone with a"
                     + " certificate from these CAs can change metadata and can read and acknowledge every record,"
                     + " so use a dedicated CA.");
@@ -38,7 +32,6 @@ public final class TlsKeys {
             "cluster.tls.from.listeners",
             ConfigType.bool(),
             "false",
-            "",
             "Whether nodes secure their connections [with the key stores and passwords](../guides/from-kafka.md#security-between-nodes)"
                     + " of Kafka's inter-broker and controller listeners. The default is true if controller.listener.names"
                     + " is set, unless cluster.tls.key.file, controller.listener, raft.listener, inter.broker.listener or"
@@ -48,7 +41,6 @@ public final class TlsKeys {
             "cluster.allow.plaintext",
             ConfigType.bool(),
             "false",
-            "",
             "Whether a secured node may use plaintext between nodes without a health warning. Set it only if no client can reach"
                     + " controller.listener, raft.listener and inter.broker.listener, because they grant full access.");
 

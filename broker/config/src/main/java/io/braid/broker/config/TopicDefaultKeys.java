@@ -1,7 +1,9 @@
 package io.braid.broker.config;
 
+import static io.braid.broker.config.ConfigKey.declaredIn;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.bool;
+import static io.braid.broker.config.ConfigType.checked;
 import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.longInteger;
@@ -10,6 +12,7 @@ import static io.braid.broker.config.ConfigType.setOf;
 
 import io.braid.log.entry.EntryBatch;
 import java.util.List;
+import java.util.Set;
 
 /** The node keys for topic limits and for the defaults of {@link TopicKeys}. */
 public final class TopicDefaultKeys {
@@ -22,16 +25,14 @@ public final class TopicDefaultKeys {
 
     public static final ConfigKey<Integer> NUM_PARTITIONS = key(
             "num.partitions",
-            integer(1, 1_000_000),
+            integer(1, 1_000_000).in("partitions"),
             "1",
-            "partitions",
             "The number of partitions for a topic that is created without a partition count. If a broker"
                     + " does not set this key, the value on the active controller applies.");
     public static final ConfigKey<Integer> DEFAULT_REPLICATION_FACTOR = key(
             "default.replication.factor",
-            integer(1, Short.MAX_VALUE),
+            integer(1, Short.MAX_VALUE).in("replicas"),
             "3",
-            "replicas",
             "The replication factor for a topic that is created without one. If this key is set neither"
                     + " on this node nor on the active controller, topics get one replica per broker, up to 3, and"
                     + " existing topics gain replicas as brokers join.");
@@ -39,100 +40,84 @@ public final class TopicDefaultKeys {
             "auto.create.topics.enable",
             bool(),
             "true",
-            "",
             "Whether a request for a topic that does not exist creates it, if the client allows automatic"
                     + " creation.");
     public static final ConfigKey<Boolean> DELETE_TOPIC_ENABLE =
-            key("delete.topic.enable", bool(), "true", "", "Whether topics can be deleted.");
+            key("delete.topic.enable", bool(), "true", "Whether topics can be deleted.");
     public static final ConfigKey<Integer> MAX_TOPIC_PARTITIONS = key(
             "max.topic.partitions",
-            integer(1, 10_000_000),
+            integer(1, 10_000_000).in("partitions"),
             "1000000",
-            "partitions",
             "The maximum number of partitions in one topic. A request for more is rejected.");
     public static final ConfigKey<Integer> MESSAGE_MAX_BYTES = key(
-                    "message.max.bytes", integer(0, Integer.MAX_VALUE), "1048588", "bytes", LARGEST_BATCH)
+                    "message.max.bytes", integer(0, Integer.MAX_VALUE).in("bytes"), "1048588", LARGEST_BATCH)
             .atRunTime();
     public static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = key(
                     "min.insync.replicas",
-                    integer(1, Short.MAX_VALUE),
+                    integer(1, Short.MAX_VALUE).in("replicas"),
                     "1",
-                    "replicas",
                     "The minimum number of in-sync replicas required to accept a write with acks=all.")
             .atRunTime();
     public static final ConfigKey<List<String>> LOG_CLEANUP_POLICY = key(
                     "log.cleanup.policy",
-                    setOf("a list of delete, compact", t -> {
-                        ConfigType.require(t.equals("delete") || t.equals("compact"));
-                        return t;
-                    }),
+                    setOf("a list of delete, compact", checked(Set.of("delete", "compact")::contains)),
                     "delete",
-                    "",
                     "The default cleanup.policy for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_MS = key(
                     "log.retention.ms",
-                    longInteger(-1, Long.MAX_VALUE),
+                    longInteger(-1, Long.MAX_VALUE).in("ms"),
                     "604800000",
-                    "ms",
                     "The default retention.ms for topics: the age after which records are deleted. The value -1"
                             + " means no time limit.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_RETENTION_BYTES = key(
                     "log.retention.bytes",
-                    longInteger(Long.MIN_VALUE, Long.MAX_VALUE),
+                    longInteger(Long.MIN_VALUE, Long.MAX_VALUE).in("bytes"),
                     "-1",
-                    "bytes",
                     "The default retention.bytes for topics: the partition size above which the oldest records"
                             + " are deleted. A negative value means no size limit.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_DELETE_RETENTION_MS = key(
                     "log.cleaner.delete.retention.ms",
-                    longInteger(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE).in("ms"),
                     "86400000",
-                    "ms",
                     "The default delete.retention.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_MIN_COMPACTION_LAG_MS = key(
                     "log.cleaner.min.compaction.lag.ms",
-                    longInteger(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE).in("ms"),
                     "0",
-                    "ms",
                     "The default min.compaction.lag.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_CLEANER_MAX_COMPACTION_LAG_MS = key(
                     "log.cleaner.max.compaction.lag.ms",
-                    longInteger(1, Long.MAX_VALUE),
+                    longInteger(1, Long.MAX_VALUE).in("ms"),
                     FOREVER,
-                    "ms",
                     "The default max.compaction.lag.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Double> LOG_CLEANER_MIN_CLEANABLE_RATIO = key(
                     "log.cleaner.min.cleanable.ratio",
                     decimal(0, 1),
                     "0.5",
-                    "",
                     "The default min.cleanable.dirty.ratio for topics.")
             .atRunTime();
     public static final ConfigKey<String> LOG_TIMESTAMP_TYPE = key(
                     "log.message.timestamp.type",
                     oneOf("CreateTime", "LogAppendTime"),
                     "CreateTime",
-                    "",
                     "The default message.timestamp.type for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_TIMESTAMP_BEFORE_MAX_MS = key(
                     "log.message.timestamp.before.max.ms",
-                    longInteger(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE).in("ms"),
                     FOREVER,
-                    "ms",
                     "The default message.timestamp.before.max.ms for topics.")
             .atRunTime();
     public static final ConfigKey<Long> LOG_TIMESTAMP_AFTER_MAX_MS = key(
                     "log.message.timestamp.after.max.ms",
-                    longInteger(0, Long.MAX_VALUE),
+                    longInteger(0, Long.MAX_VALUE).in("ms"),
                     "3600000",
-                    "ms",
                     "The default message.timestamp.after.max.ms for topics. A timestamp far in the future would"
                             + " prevent its segment from being deleted.")
             .atRunTime();
@@ -140,7 +125,6 @@ public final class TopicDefaultKeys {
                     "compression.type",
                     oneOf("producer", "uncompressed", "gzip", "lz4", "snappy", "zstd"),
                     "producer",
-                    "",
                     "The default compression.type for topics.")
             .atRunTime();
 
@@ -155,68 +139,67 @@ public final class TopicDefaultKeys {
                     + " --unclean-election to change that setting, or braid shards elect --unclean for a single"
                     + " election.";
 
-    static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = unused(
+    static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = ignored(
             "unclean.leader.election.enable",
             bool(),
             "false",
-            "",
             "Whether a replica that is not in the ISR can become leader as a last resort.",
             SET_PER_POOL);
-    static final ConfigKey<Integer> COMPRESSION_GZIP_LEVEL = unused(
+    static final ConfigKey<Integer> COMPRESSION_GZIP_LEVEL = ignored(
             "compression.gzip.level",
-            ConfigType.of(ConfigType.Wire.INT, "an integer from 1 to 9, or -1", text -> {
-                int level = Integer.parseInt(text);
-                ConfigType.require(level == -1 || (level >= 1 && level <= 9));
-                return level;
-            }),
+            ConfigType.of(
+                    ConfigType.Wire.INT,
+                    "an integer from 1 to 9, or -1",
+                    checked(Integer::parseInt, level -> level == -1 || (level >= 1 && level <= 9))),
             "-1",
-            "",
             "The compression level for gzip.",
             PASSED_THROUGH);
     static final ConfigKey<Integer> COMPRESSION_LZ4_LEVEL =
-            unused("compression.lz4.level", integer(1, 17), "9", "", "The compression level for lz4.", PASSED_THROUGH);
-    static final ConfigKey<Integer> COMPRESSION_ZSTD_LEVEL = unused(
-            "compression.zstd.level", integer(-131072, 22), "3", "", "The compression level for zstd.", PASSED_THROUGH);
-    static final ConfigKey<Integer> LOG_INDEX_SIZE_MAX_BYTES = unused(
+            ignored("compression.lz4.level", integer(1, 17), "9", "The compression level for lz4.", PASSED_THROUGH);
+    static final ConfigKey<Integer> COMPRESSION_ZSTD_LEVEL = ignored(
+            "compression.zstd.level", integer(-131072, 22), "3", "The compression level for zstd.", PASSED_THROUGH);
+    static final ConfigKey<Integer> LOG_INDEX_SIZE_MAX_BYTES = ignored(
             "log.index.size.max.bytes",
-            integer(4, Integer.MAX_VALUE),
+            integer(4, Integer.MAX_VALUE).in("bytes"),
             "10485760",
-            "bytes",
             "The maximum size of an offset index.",
             SHARED_LOG);
-    static final ConfigKey<Integer> LOG_INDEX_INTERVAL_BYTES = unused(
+    static final ConfigKey<Integer> LOG_INDEX_INTERVAL_BYTES = ignored(
             "log.index.interval.bytes",
-            integer(0, Integer.MAX_VALUE),
+            integer(0, Integer.MAX_VALUE).in("bytes"),
             "4096",
-            "bytes",
             "The interval between entries in the offset index.",
             "Every batch has an entry in the index.");
-    static final ConfigKey<Long> LOG_SEGMENT_DELETE_DELAY_MS = unused(
+    static final ConfigKey<Long> LOG_SEGMENT_DELETE_DELAY_MS = ignored(
             "log.segment.delete.delay.ms",
-            longInteger(0, Long.MAX_VALUE),
+            longInteger(0, Long.MAX_VALUE).in("ms"),
             "60000",
-            "ms",
             "The time to wait before a file is deleted.",
             SHARED_LOG);
-    static final ConfigKey<Boolean> LOG_PREALLOCATE = unused(
+    static final ConfigKey<Boolean> LOG_PREALLOCATE = ignored(
             "log.preallocate",
             bool(),
             "false",
-            "",
             "Whether segment files are preallocated.",
             "Segments are always preallocated.");
-    static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = unused(
+    static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = ignored(
             "log.flush.interval.messages",
-            longInteger(1, Long.MAX_VALUE),
+            longInteger(1, Long.MAX_VALUE).in("records"),
             FOREVER,
-            "records",
             "The number of records between two fsyncs.",
             NODE_FLUSH);
 
     private TopicDefaultKeys() {}
 
-    private static <T> ConfigKey<T> unused(
-            String name, ConfigType<T> type, String defaultText, String unit, String doc, String reason) {
-        return key(name, type, defaultText, unit, doc).atRunTime().ignored(reason);
+    private static <T> ConfigKey<T> ignored(
+            String name, ConfigType<T> type, String defaultText, String doc, String reason) {
+        return key(name, type, defaultText, doc).atRunTime().ignored(reason);
+    }
+
+    /** Returns the keys that have an effect, or the others. */
+    static List<ConfigKey<?>> withEffect(boolean effective) {
+        return declaredIn(TopicDefaultKeys.class).stream()
+                .filter(key -> key.ignored().isEmpty() == effective)
+                .toList();
     }
 }

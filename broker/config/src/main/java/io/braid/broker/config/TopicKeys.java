@@ -1,12 +1,15 @@
 package io.braid.broker.config;
 
+import static io.braid.broker.config.ConfigKey.concat;
 import static io.braid.broker.config.ConfigKey.key;
+import static io.braid.broker.config.ConfigTable.section;
 import static io.braid.broker.config.ConfigType.bool;
+import static io.braid.broker.config.ConfigType.checked;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
-import static io.braid.broker.config.ConfigType.require;
 import static io.braid.broker.config.ConfigType.setOf;
+import static io.braid.broker.config.ConfigType.text;
 
 import io.braid.image.RetentionPause;
 import io.braid.image.StreamSettings;
@@ -15,6 +18,8 @@ import io.braid.protocol.keys.KeyPartitioner;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The topic keys. They match Kafka's, so that topic settings from any client are accepted. */
 public final class TopicKeys {
@@ -22,12 +27,10 @@ public final class TopicKeys {
     /** The format of an entry in a list of throttled replicas: a partition and a broker id. */
     public static final Pattern THROTTLED_REPLICA = Pattern.compile("[0-9]{1,10}:[0-9]{1,10}");
 
-    private static final ConfigType<List<String>> THROTTLED_REPLICAS =
-            setOf("a list of partition:broker, or *", replica -> {
-                require(replica.equals("*")
-                        || THROTTLED_REPLICA.matcher(replica).matches());
-                return replica;
-            });
+    private static final ConfigType<List<String>> THROTTLED_REPLICAS = setOf(
+            "a list of partition:broker, or *",
+            checked(replica ->
+                    replica.equals("*") || THROTTLED_REPLICA.matcher(replica).matches()));
 
     public static final ConfigKey<List<String>> CLEANUP = TopicDefaultKeys.LOG_CLEANUP_POLICY.overriddenBy(
             "cleanup.policy",
@@ -46,7 +49,6 @@ public final class TopicKeys {
             RetentionPause.TOPIC_KEY,
             bool(),
             "false",
-            "",
             "Whether retention and compaction are [paused](../guides/backup.md#retention-after-a-restore). Listed only where it is set.");
     public static final ConfigKey<Long> DELETE_RETENTION_MS =
             TopicDefaultKeys.LOG_CLEANER_DELETE_RETENTION_MS.overriddenBy(
@@ -67,16 +69,13 @@ public final class TopicKeys {
             TopicDefaultKeys.MESSAGE_MAX_BYTES.overriddenBy("max.message.bytes", TopicDefaultKeys.LARGEST_BATCH);
     public static final ConfigKey<Integer> MAX_DECOMPRESSED_MESSAGE_BYTES = key(
             "max.decompressed.message.bytes",
-            integer(0, Integer.MAX_VALUE),
+            integer(0, Integer.MAX_VALUE).in("bytes"),
             "2147483647",
-            "bytes",
             "The maximum size of a record in a compressed batch, after decompression. A producer that"
                     + " exceeds it receives INVALID_RECORD.");
     public static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = key(
                     "min.insync.replicas",
                     integer(1, Short.MAX_VALUE),
-                    "",
-                    "",
                     "The minimum number of in-sync replicas required to accept a write with acks=all.")
             .defaultFrom(TopicDefaultKeys.MIN_INSYNC_REPLICAS);
     public static final ConfigKey<String> COMPRESSION = TopicDefaultKeys.COMPRESSION_TYPE.overriddenBy(
@@ -103,9 +102,7 @@ public final class TopicKeys {
                     + " shard's segment is sealed.");
     public static final ConfigKey<Integer> SEGMENT_BYTES = key(
                     "segment.bytes",
-                    integer(1 << 20, Integer.MAX_VALUE),
-                    "",
-                    "bytes",
+                    integer(1 << 20, Integer.MAX_VALUE).in("bytes"),
                     "Retention keeps up to this many bytes of expired records before the first retained record of a"
                             + " partition, as a Kafka segment would.")
             .defaultFrom(NodeKeys.LOG_SEGMENT_BYTES);
@@ -113,8 +110,6 @@ public final class TopicKeys {
     public static final ConfigKey<List<String>> FOLLOWER_THROTTLED_REPLICAS = key(
             "follower.replication.throttled.replicas",
             THROTTLED_REPLICAS,
-            "",
-            "",
             "The replicas to which follower.replication.throttled.rate applies while they are not in the ISR. An"
                     + " entry throttles the partition's entire shard on that broker.");
 
@@ -136,19 +131,13 @@ public final class TopicKeys {
 
     static final ConfigKey<String> VIEW_OF = key(
             TopicImage.VIEW_OF,
-            ConfigType.of(ConfigType.Wire.STRING, "a topic name prefix", text -> {
-                require(text.matches("[a-zA-Z0-9._-]{0,249}"));
-                return text;
-            }),
-            "",
-            "",
+            text("a topic name prefix", text -> text.matches("[a-zA-Z0-9._-]{0,249}")),
             "Makes the topic a view of all topics whose names start with this prefix. An empty value"
                     + " matches all topics. This key can be set only when the topic is created.");
     static final ConfigKey<String> VIEW_RECORDS = key(
             ViewRecords.KEY,
             oneOf(ViewRecords.WITH_SOURCE.value(), ViewRecords.AS_STORED.value()),
             ViewRecords.WITH_SOURCE.value(),
-            "",
             "The record format of a view. With `with-source`, each record has headers that identify its"
                     + " source. With `as-stored`, batches are returned as they were sent.");
 
@@ -156,14 +145,12 @@ public final class TopicKeys {
             "errors.deadletterqueue.group.enable",
             bool(),
             "false",
-            "",
             "Whether share groups may write undeliverable records to the topic.");
 
     public static final ConfigKey<Boolean> KEY_INDEX = key(
             "key.index",
             bool(),
             "false",
-            "",
             "Whether each replica keeps an index from record keys to offsets, so that clients can read by key."
                     + " Existing records are indexed in the background. Views and internal topics have no index.");
 
@@ -171,26 +158,20 @@ public final class TopicKeys {
             KeyPartitioner.CONFIG,
             oneOf(KeyPartitioner.class),
             KeyPartitioner.NONE.value(),
-            "",
             "The function that assigns each key to one partition. The broker rejects a record in any other partition."
                     + " The Java client and franz-go use `murmur2`, librdkafka `crc32`, and Sarama `fnv1a`."
                     + " While it is set, you cannot add partitions. It cannot be set in a rule.");
 
     static final ConfigKey<String> STREAM_CONTENT_TYPE = key(
             StreamSettings.CONTENT_TYPE,
-            ConfigType.of(ConfigType.Wire.STRING, "1 to 255 printable ASCII characters", text -> {
-                require(text.matches("[ -~]{1,255}"));
-                return text;
-            }),
+            text("1 to 255 printable ASCII characters", text -> text.matches("[ -~]{1,255}")),
             StreamSettings.DEFAULT_CONTENT_TYPE,
-            "",
             "The content type of the stream. Setting it allows the topic's writers to close it.");
 
     static final ConfigKey<Long> STREAM_TTL_SECONDS = key(
             StreamSettings.TTL_SECONDS,
             longInteger(-1, Long.MAX_VALUE),
             "-1",
-            "",
             "The number of seconds without an append or a read under `/v1/stream` after which the topic is deleted."
                     + " The value -1 means no limit.");
 
@@ -198,31 +179,18 @@ public final class TopicKeys {
             StreamSettings.HAS_EXPIRY_TIME,
             bool(),
             "false",
-            "",
             "Whether the stream was created with `Stream-Expires-At`. The time is stored in its log.");
 
     static final ConfigKey<Boolean> STREAM_HAS_INITIAL_APPEND = key(
             StreamSettings.HAS_INITIAL_APPEND,
             bool(),
             "false",
-            "",
             "Whether the stream's creation includes an append, which a repeated creation completes.");
 
     static final String PARTITIONER_PER_TOPIC = "cannot be set in a rule or for a broker, because each topic tracks"
             + " whether it has older records; set it for each topic";
 
-    /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
-    static final Set<ConfigKey<?>> VIEW_KEYS = Set.of(VIEW_OF, VIEW_RECORDS);
-
-    /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
-    static final Set<ConfigKey<?>> LISTED_IF_SET = Set.of(
-            STREAM_CONTENT_TYPE,
-            STREAM_TTL_SECONDS,
-            STREAM_HAS_EXPIRY_TIME,
-            STREAM_HAS_INITIAL_APPEND,
-            RETENTION_PAUSED,
-            KEY_INDEX,
-            KEY_PARTITIONER,
+    private static final List<ConfigKey<?>> SCHEMA_KEYS = List.of(
             RecordPart.KEY.subjectKey(),
             RecordPart.KEY.validationKey(),
             RecordPart.VALUE.subjectKey(),
@@ -230,29 +198,32 @@ public final class TopicKeys {
             RecordPart.KEY.strategyKey(),
             RecordPart.VALUE.strategyKey());
 
-    /** The keys that Kafka 4.3 rejects: Braid's own, and those of later Kafka releases. */
-    public static final Set<String> UNKNOWN_TO_KAFKA = Set.of(
-            VIEW_OF.name(),
-            VIEW_RECORDS.name(),
-            STREAM_CONTENT_TYPE.name(),
-            STREAM_TTL_SECONDS.name(),
-            STREAM_HAS_EXPIRY_TIME.name(),
-            STREAM_HAS_INITIAL_APPEND.name(),
-            KEY_INDEX.name(),
-            KEY_PARTITIONER.name(),
-            RecordPart.KEY.subjectKey().name(),
-            RecordPart.KEY.validationKey().name(),
-            RecordPart.VALUE.subjectKey().name(),
-            RecordPart.VALUE.validationKey().name(),
-            RecordPart.KEY.strategyKey().name(),
-            RecordPart.VALUE.strategyKey().name(),
-            MAX_DECOMPRESSED_MESSAGE_BYTES.name(),
-            "remote.copy.lag.ms",
-            "remote.copy.lag.bytes",
-            DEAD_LETTER_GROUP_ENABLE.name());
+    private static final List<ConfigKey<?>> READ_BY_KEY_KEYS = List.of(KEY_INDEX, KEY_PARTITIONER);
 
-    public static final ConfigTable TABLE = ConfigTable.builder("topic")
-            .section(
+    private static final List<ConfigKey<?>> STREAM_KEYS =
+            List.of(STREAM_CONTENT_TYPE, STREAM_TTL_SECONDS, STREAM_HAS_EXPIRY_TIME, STREAM_HAS_INITIAL_APPEND);
+
+    /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
+    static final List<ConfigKey<?>> VIEW_KEYS = List.of(VIEW_OF, VIEW_RECORDS);
+
+    /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
+    static final List<ConfigKey<?>> LISTED_IF_SET =
+            concat(STREAM_KEYS, READ_BY_KEY_KEYS, SCHEMA_KEYS, List.of(RETENTION_PAUSED));
+
+    /** The keys that Kafka 4.3 rejects: Braid's own, and those of later Kafka releases. */
+    public static final Set<String> UNKNOWN_TO_KAFKA = Stream.concat(
+                    concat(VIEW_KEYS, STREAM_KEYS, READ_BY_KEY_KEYS, SCHEMA_KEYS).stream()
+                            .map(ConfigKey::name),
+                    Stream.of(
+                            MAX_DECOMPRESSED_MESSAGE_BYTES.name(),
+                            "remote.copy.lag.ms",
+                            "remote.copy.lag.bytes",
+                            DEAD_LETTER_GROUP_ENABLE.name()))
+            .collect(Collectors.toUnmodifiableSet());
+
+    public static final ConfigTable TABLE = ConfigTable.of(
+            "topic",
+            section(
                     "Retention and compaction",
                     "",
                     CLEANUP,
@@ -262,8 +233,8 @@ public final class TopicKeys {
                     DELETE_RETENTION_MS,
                     MIN_COMPACTION_LAG_MS,
                     MAX_COMPACTION_LAG_MS,
-                    MIN_CLEANABLE_DIRTY_RATIO)
-            .section(
+                    MIN_CLEANABLE_DIRTY_RATIO),
+            section(
                     "Produce requests",
                     "",
                     MAX_MESSAGE_BYTES,
@@ -272,31 +243,23 @@ public final class TopicKeys {
                     COMPRESSION,
                     TIMESTAMP_TYPE,
                     TIMESTAMP_BEFORE_MAX_MS,
-                    TIMESTAMP_AFTER_MAX_MS)
-            .section(
+                    TIMESTAMP_AFTER_MAX_MS),
+            section(
                     "Schemas",
                     "See [schema validation](../guides/validation.md). These keys are listed only where they are set.",
-                    RecordPart.KEY.subjectKey(),
-                    RecordPart.KEY.validationKey(),
-                    RecordPart.VALUE.subjectKey(),
-                    RecordPart.VALUE.validationKey(),
-                    RecordPart.KEY.strategyKey(),
-                    RecordPart.VALUE.strategyKey())
-            .section("Reads by key", "These keys are listed only where they are set.", KEY_INDEX, KEY_PARTITIONER)
-            .section(
+                    SCHEMA_KEYS),
+            section("Reads by key", "These keys are listed only where they are set.", READ_BY_KEY_KEYS),
+            section(
                     "Streams",
                     "These keys need a topic with one partition, and cannot change after its creation."
                             + " They are listed only where they are set.",
-                    STREAM_CONTENT_TYPE,
-                    STREAM_TTL_SECONDS,
-                    STREAM_HAS_EXPIRY_TIME,
-                    STREAM_HAS_INITIAL_APPEND)
-            .section("Segments", "", SEGMENT_MS, SEGMENT_BYTES)
-            .section("Replication", "", FOLLOWER_THROTTLED_REPLICAS)
-            .section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_OF, VIEW_RECORDS)
-            .section("Dead letters", "", DEAD_LETTER_GROUP_ENABLE)
-            .section("Tiered storage", "", REMOTE_STORAGE_ENABLE, LOCAL_RETENTION_MS, LOCAL_RETENTION_BYTES)
-            .section(
+                    STREAM_KEYS),
+            section("Segments", "", SEGMENT_MS, SEGMENT_BYTES),
+            section("Replication", "", FOLLOWER_THROTTLED_REPLICAS),
+            section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_KEYS),
+            section("Dead letters", "", DEAD_LETTER_GROUP_ENABLE),
+            section("Tiered storage", "", REMOTE_STORAGE_ENABLE, LOCAL_RETENTION_MS, LOCAL_RETENTION_BYTES),
+            section(
                     "Keys that have no effect",
                     "",
                     like("unclean.leader.election.enable", TopicDefaultKeys.UNCLEAN_LEADER_ELECTION),
@@ -305,9 +268,8 @@ public final class TopicKeys {
                     like("compression.zstd.level", TopicDefaultKeys.COMPRESSION_ZSTD_LEVEL),
                     key(
                                     "segment.jitter.ms",
-                                    longInteger(0, Long.MAX_VALUE),
+                                    longInteger(0, Long.MAX_VALUE).in("ms"),
                                     "0",
-                                    "ms",
                                     "The random jitter that is applied to segment.ms.")
                             .ignored(TopicDefaultKeys.SHARED_LOG),
                     like("segment.index.bytes", TopicDefaultKeys.LOG_INDEX_SIZE_MAX_BYTES),
@@ -317,48 +279,36 @@ public final class TopicKeys {
                     like("flush.messages", TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES),
                     key(
                                     "flush.ms",
-                                    longInteger(0, Long.MAX_VALUE),
+                                    longInteger(0, Long.MAX_VALUE).in("ms"),
                                     "9223372036854775807",
-                                    "ms",
                                     "The time between two fsyncs.")
                             .ignored(TopicDefaultKeys.NODE_FLUSH),
-                    key(
-                                    "remote.log.copy.disable",
-                                    bool(),
-                                    "false",
-                                    "",
-                                    "Whether copying to remote storage is disabled.")
+                    key("remote.log.copy.disable", bool(), "false", "Whether copying to remote storage is disabled.")
                             .ignored("With an object store, the records of all topics are archived."),
                     key(
                                     "remote.log.delete.on.disable",
                                     bool(),
                                     "false",
-                                    "",
                                     "Whether remote data is deleted when remote storage is disabled.")
                             .ignored("Archived records remain readable until retention deletes them."),
                     key(
                                     "remote.copy.lag.ms",
-                                    longInteger(-1, Long.MAX_VALUE),
+                                    longInteger(-1, Long.MAX_VALUE).in("ms"),
                                     "0",
-                                    "ms",
                                     "The age at which a segment is copied to remote storage.")
                             .ignored("Shards are uploaded as a whole. See remote.storage.upload.interval.ms."),
                     key(
                                     "remote.copy.lag.bytes",
-                                    longInteger(-1, Long.MAX_VALUE),
+                                    longInteger(-1, Long.MAX_VALUE).in("bytes"),
                                     "0",
-                                    "bytes",
                                     "The amount of data after which a segment is copied to remote storage.")
                             .ignored("Shards are uploaded as a whole. See remote.storage.object.bytes."),
                     key(
                                     "leader.replication.throttled.replicas",
                                     THROTTLED_REPLICAS,
-                                    "",
-                                    "",
                                     "The replicas that are throttled on the leader.")
                             .ignored("Replication is throttled on the follower. See"
-                                    + " follower.replication.throttled.replicas."))
-            .build();
+                                    + " follower.replication.throttled.replicas.")));
 
     private TopicKeys() {}
 

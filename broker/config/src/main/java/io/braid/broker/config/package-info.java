@@ -4,7 +4,8 @@
  * <p>Each kind of resource has one table of keys ({@link io.braid.broker.config.NodeKeys},
  * {@link io.braid.broker.config.TopicKeys}, {@link io.braid.broker.config.GroupKeys}) that defines their names, types,
  * defaults, valid values, units and descriptions. The table parses and validates settings, serves DescribeConfigs and
- * generates docs/reference/configuration.md. Start with {@link io.braid.broker.config.ConfigTable}. All classes are immutable and
+ * generates docs/reference/configuration.md. A class of keys declares them in documentation order.
+ * Start with {@link io.braid.broker.config.ConfigTable}. All classes are immutable and
  * may be used from any thread.
  */
 package io.braid.broker.config;

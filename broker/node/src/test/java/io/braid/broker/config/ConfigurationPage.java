@@ -92,7 +92,7 @@ final class ConfigurationPage {
         cells.add(key.brokerKey()
                 .map(broker -> "from `" + broker + "`")
                 .orElse(key.defaultText().isEmpty() ? "" : "`" + key.defaultText() + "`"));
-        cells.add(key.unit());
+        cells.add(key.type().unit());
         if (when) {
             cells.add(key.change() == ConfigKey.Change.AT_START ? "static" : "dynamic");
         }

@@ -2,7 +2,7 @@ package io.braid.broker.mirror.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.LinkLoginKeys;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
 import java.net.InetSocketAddress;
@@ -95,7 +95,7 @@ public final class EncryptedLogins implements PermittedLogins {
                     UTF_8);
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException(
-                    "this broker cannot decrypt the link's credentials; set the same " + SaslKeys.LINK_SECRET.name()
+                    "this broker cannot decrypt the link's credentials; set the same " + LinkLoginKeys.SECRET.name()
                             + " on all brokers, or give the credentials again with braid mirror alter --command-config",
                     e);
         }

@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.source;
 
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.LinkLoginKeys;
 import io.braid.broker.config.TextFile;
 import io.braid.image.MirrorSource;
 import io.braid.image.SecretSettings;
@@ -55,7 +55,7 @@ public interface PermittedLogins {
             try {
                 all.add(inFile(Path.of(file)));
             } catch (IOException | IllegalArgumentException e) {
-                throw new IOException(SaslKeys.LINK_LOGINS.name() + "=" + file + ": " + e.getMessage(), e);
+                throw new IOException(LinkLoginKeys.FILES.name() + "=" + file + ": " + e.getMessage(), e);
             }
         }
         return (servers, sasl) -> all.stream().anyMatch(one -> one.permits(servers, sasl));

@@ -1,6 +1,6 @@
 package io.braid.broker.mirror.source;
 
-import io.braid.broker.config.SaslKeys;
+import io.braid.broker.config.LinkLoginKeys;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ public final class SourceSettings {
             throw new IllegalArgumentException(SourceLogin.privilegedKey(sasl).orElseThrow()
                     + " is not permitted for this source; use PLAIN, SCRAM or OAUTHBEARER,"
                     + " or add a file with the same bootstrap.servers, security.protocol and sasl.* settings to "
-                    + SaslKeys.LINK_LOGINS.name() + " on every broker");
+                    + LinkLoginKeys.FILES.name() + " on every broker");
         }
         SortedMap<String, String> accepted = new TreeMap<>();
         List<String> ignored = new ArrayList<>();
