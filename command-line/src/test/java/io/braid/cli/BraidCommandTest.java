@@ -266,7 +266,7 @@ class BraidCommandTest {
         assertThat(console.out()).isEqualTo("braid ready\n");
         assertThat(started.get().node().nodeId()).isEqualTo(6);
         assertThat(started.get().topics().numPartitions()).isEqualTo(7);
-        assertThat(started.get().log().directories()).containsExactly(directory);
+        assertThat(started.get().logDirectories()).containsExactly(directory);
     }
 
     @Test

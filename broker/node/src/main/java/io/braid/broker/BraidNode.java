@@ -6,6 +6,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.broker.config.ReplicationKeys;
+import io.braid.broker.config.RewriteKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
 import io.braid.broker.metrics.NodeGauges;
@@ -25,6 +26,7 @@ import io.braid.log.config.LogFormats;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.Uninterrupted;
 import io.braid.log.state.StateBudget;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BrokerSession;
@@ -150,7 +152,7 @@ public final class BraidNode implements AutoCloseable {
         return line.append(" admin=")
                 .append(format(admin.localAddress()))
                 .append(" data=")
-                .append(config.log().directories().stream()
+                .append(config.logDirectories().stream()
                         .map(p -> p.toAbsolutePath().normalize().toString())
                         .collect(Collectors.joining(",")))
                 .append(" ms=")
@@ -301,7 +303,7 @@ public final class BraidNode implements AutoCloseable {
                             security,
                             metrics,
                             metadata,
-                            new LogDirectories(config.log().directories(), directories),
+                            new LogDirectories(config.logDirectories(), directories),
                             logConfig(),
                             archive,
                             ports.clients(),
@@ -322,7 +324,7 @@ public final class BraidNode implements AutoCloseable {
     }
 
     private void monitorDisks(List<Path> logDirectories, SessionMetadata metadata, NodeMetrics metrics) {
-        int thresholdMs = config.values().get(ReplicationKeys.SLOW_DISK_THRESHOLD_MS);
+        int thresholdMs = config.get(ReplicationKeys.SLOW_DISK_THRESHOLD_MS);
         if (thresholdMs == 0) {
             return;
         }
@@ -385,7 +387,7 @@ public final class BraidNode implements AutoCloseable {
                 .add(UnverifiedLogs.report(evidence, metadata().image(), id).size());
         for (MetaProperties meta : metas) {
             if (meta.clusterId().isPresent() && !meta.clusterId().get().equals(broker.clusterId())) {
-                throw new NodeStartException("the data in " + config.log().directories()
+                throw new NodeStartException("the data in " + config.logDirectories()
                         + " (log.dirs) belongs to cluster " + meta.clusterId().get()
                         + ", but the controllers (controller.quorum.voters) belong to cluster " + broker.clusterId()
                         + "; correct one of the two settings");
@@ -410,7 +412,7 @@ public final class BraidNode implements AutoCloseable {
         Map<Path, LogDirectory> usable = new LinkedHashMap<>();
         LogEvents events = new LogEvents(metrics.log());
         Map<Path, LogDirectoryException> failures = new LinkedHashMap<>();
-        for (Path path : config.log().directories()) {
+        for (Path path : config.logDirectories()) {
             try {
                 usable.put(
                         path,
@@ -441,21 +443,21 @@ public final class BraidNode implements AutoCloseable {
     }
 
     private LogConfig logConfig() {
-        NodeConfig.Log log = config.log();
-        stateBudget.limitTo(log.stateCacheBytes());
+
+        stateBudget.limitTo(MemoryPlan.of(config.values()).bytes(MemoryShare.STATE_CACHE));
         LogConfig configured = new LogConfig(
-                log.segmentInitialBytes(),
-                log.segmentBytes(),
-                log.rollMs(),
-                log.flush(),
-                log.flushBytes(),
-                log.flushIntervalMs(),
-                log.checkpointBytes(),
-                log.minFreeBytes() + archive.reservedBytes(),
-                log.producerExpirationMs(),
+                config.get(NodeKeys.LOG_SEGMENT_INITIAL_BYTES),
+                config.get(NodeKeys.LOG_SEGMENT_BYTES),
+                config.get(NodeKeys.LOG_ROLL_MS),
+                config.get(NodeKeys.FLUSH),
+                config.get(NodeKeys.LOG_FLUSH_BYTES),
+                config.get(NodeKeys.LOG_FLUSH_INTERVAL_MS),
+                config.get(NodeKeys.LOG_CHECKPOINT_BYTES),
+                config.get(NodeKeys.LOG_MIN_FREE_BYTES) + archive.reservedBytes(),
+                config.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS),
                 stateBudget,
                 formats,
-                log.rewrite(),
+                RewriteKeys.settings(config.values()),
                 archive.storage());
         return platform.logSizes().apply(configured);
     }
@@ -486,7 +488,7 @@ public final class BraidNode implements AutoCloseable {
     }
 
     private EventLoopGroup eventLoops(NodeMetrics metrics) {
-        EventLoopGroup group = loops(config.network().threads(), "braid-network");
+        EventLoopGroup group = loops(config.networkThreads(), "braid-network");
         int index = 0;
         for (EventExecutor loop : group) {
             if (loop instanceof SingleThreadEventExecutor single) {

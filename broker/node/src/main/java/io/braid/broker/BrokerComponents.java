@@ -20,6 +20,7 @@ import io.braid.broker.config.LinkLoginKeys;
 import io.braid.broker.config.MemoryKeys;
 import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
@@ -154,7 +155,7 @@ record BrokerComponents(
                 ShardRole.startShards(node),
                 node.logs(),
                 peers,
-                list.add(RequestPools.of(runtime, config.requests().readerThreads(), node.metrics())),
+                list.add(RequestPools.of(runtime, config.get(NodeKeys.IO_THREADS), node.metrics())),
                 schemas(config, metadata, list),
                 node.heap(),
                 memory,

@@ -8,6 +8,7 @@ import io.braid.broker.component.Component;
 import io.braid.broker.config.GatewayKeys;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.StreamKeys;
 import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.descriptor.TopicPrefetch;
@@ -126,30 +127,35 @@ final class ClientListeners implements Component {
                 node.memory().bytes(MemoryShare.CLIENT_REQUESTS));
         chain = prefetch.before(responses.before(ListingQueue.before(new ChangeAudit(throttle))));
         Set<String> gateways = GatewayView.of(node.config()).listeners();
-        NodeConfig.Network network = node.config().network();
+        NodeConfig config = node.config();
+        int maxRequestBytes = config.get(NodeKeys.SOCKET_REQUEST_MAX_BYTES);
+        long maxIdleMs = config.get(NodeKeys.CONNECTIONS_MAX_IDLE_MS);
+        SocketOptions socket = new SocketOptions(
+                config.get(NodeKeys.SOCKET_LISTEN_BACKLOG),
+                config.get(NodeKeys.SOCKET_SEND_BUFFER_BYTES),
+                config.get(NodeKeys.SOCKET_RECEIVE_BUFFER_BYTES));
         for (int i = 0; i < ports.size(); i++) {
-            Listener listener = node.config().listeners().clients().get(i);
+            Listener listener = config.listeners().clients().get(i);
             ReservedPort port = ports.get(i);
             ServerConfig defaults =
                     ServerConfig.of(listener.name(), listener.address().host(), port.port());
             ServerConfig server = defaults.withMaxFrameBytes(
-                            network.maxRequestBytes(),
-                            Math.min(network.maxRequestBytes(), defaults.maxPlainFrameBytes()))
+                            maxRequestBytes, Math.min(maxRequestBytes, defaults.maxPlainFrameBytes()))
                     .withConnections(connections.quota())
                     .withTimeouts(
-                            network.maxIdleMs() < 0 ? Duration.ofDays(36_500) : Duration.ofMillis(network.maxIdleMs()),
+                            maxIdleMs < 0 ? Duration.ofDays(36_500) : Duration.ofMillis(maxIdleMs),
                             defaults.frameTimeout())
                     .withInFlight(
                             defaults.maxInFlightRequests(),
-                            Math.max(defaults.maxInFlightBytes(), network.maxRequestBytes()),
-                            (int) Math.min(Integer.MAX_VALUE, network.maxConnectionResponseBytes()),
+                            Math.max(defaults.maxInFlightBytes(), maxRequestBytes),
+                            (int) Math.min(Integer.MAX_VALUE, config.get(NodeKeys.CONNECTION_MAX_RESPONSE_BYTES)),
                             inFlight)
                     .withSecurity(security.clients().get(i))
                     .withBudgets(node.clients().connections());
             Optional<Gateway> forwarding = Optional.of(gateway).filter(any -> gateways.contains(listener.name()));
             ProtocolServer bound = port.handOver(() -> ProtocolServer.bind(
                     server,
-                    new SocketOptions(network.backlog(), network.sendBufferBytes(), network.receiveBufferBytes()),
+                    socket,
                     forwarding.map(Gateway::catalog).orElse(table.catalog()),
                     group,
                     forwarding.map(responses::before).orElse(gate),

@@ -53,8 +53,7 @@ record ClientMemory(
                 new ClientBudgets(frames, part(messages, plan, MemoryShare.DECODED_REQUESTS), buffers),
                 new ResponseBudget(part(messages, plan, MemoryShare.LISTING_RESPONSES), buffers),
                 messages,
-                new SharedBudget(
-                        NodeKeys.MAX_FETCH_SESSIONS.name(), config.requests().maxFetchSessions(), perUser),
+                new SharedBudget(NodeKeys.MAX_FETCH_SESSIONS.name(), config.get(NodeKeys.MAX_FETCH_SESSIONS), perUser),
                 sessions);
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.component.Component;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.fetch.FetchHandler;
 import io.braid.broker.fetch.FetchLimits;
 import io.braid.broker.handler.HandlerTable;
@@ -84,13 +85,13 @@ final class DataRole implements Component {
                 node.clients().responses());
         fetch = new FetchHandler(
                 node.id(),
-                node.config().requests().rackAwareFetch(),
+                !node.config().get(NodeKeys.REPLICA_SELECTOR_CLASS).equals(NodeKeys.LEADER_SELECTOR),
                 node.shards(),
                 node.metadata(),
                 node::hasLiveSession,
                 node.pools().coldReads(),
                 new FetchLimits(
-                        node.config().requests().fetchMaxBytes(),
+                        node.config().get(NodeKeys.FETCH_MAX_BYTES),
                         node.clients().sessionSlots(),
                         node.clients().sessionHeap(),
                         MAX_FETCH_WAIT_MS,
@@ -194,7 +195,7 @@ final class DataRole implements Component {
                         node.metadata()::image,
                         node.topicSettings(),
                         scans.expiryKeys())
-                .start(scheduler, node.config().log().retentionCheckIntervalMs());
+                .start(scheduler, node.config().get(NodeKeys.RETENTION_CHECK_INTERVAL_MS));
         scheduler.every(STORE_SCANS_INTERVAL_MS, this::storeScans);
     }
 

@@ -101,7 +101,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
                 node.clients().messages());
         data.replaceAll(records::forApplications);
         // Streams hold any content type, so they must not share an origin with the console.
-        int longPollMs = config.values().get(StreamKeys.LONG_POLL_TIMEOUT_MS);
+        int longPollMs = config.get(StreamKeys.LONG_POLL_TIMEOUT_MS);
         data.addAll(new StreamRoutes(cluster, writing.store(), reader, longPollMs).routes());
         return new HttpInterface(admin, data, dispatcher, login);
     }
@@ -198,11 +198,10 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
         return Stream.concat(
                         Stream.concat(
                                         Stream.concat(
-                                                Stream.of(listeners.admin()),
-                                                config.values().get(StreamKeys.LISTENER).stream()),
+                                                Stream.of(listeners.admin()), config.get(StreamKeys.LISTENER).stream()),
                                         addresses)
                                 .map(HostPort::host),
-                        config.values().get(NodeKeys.HTTP_HOST_NAMES).stream())
+                        config.get(NodeKeys.HTTP_HOST_NAMES).stream())
                 .filter(host -> !host.isEmpty())
                 .distinct()
                 .toList();

@@ -63,7 +63,7 @@ final class ListenerPorts implements AutoCloseable {
                 reserveOne(NodeKeys.LISTENERS, listener, listener.address(), clients);
             }
             reserveOne(NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
-            config.values().get(StreamKeys.LISTENER).ifPresent(address -> reserveOne(StreamKeys.LISTENER, address));
+            config.get(StreamKeys.LISTENER).ifPresent(address -> reserveOne(StreamKeys.LISTENER, address));
         }
         if (config.node().isController()) {
             reserveOne(NodeKeys.CONTROLLER_LISTENER, listeners.controller());
@@ -121,9 +121,7 @@ final class ListenerPorts implements AutoCloseable {
                             .map(one -> new Listener(one.name(), one.address().onAnyPort()).toString())
                             .collect(Collectors.joining(",")));
             addFree(options, NodeKeys.INTER_BROKER_LISTENER, listeners.interBroker());
-            config.values()
-                    .get(StreamKeys.LISTENER)
-                    .ifPresent(address -> addFree(options, StreamKeys.LISTENER, address));
+            config.get(StreamKeys.LISTENER).ifPresent(address -> addFree(options, StreamKeys.LISTENER, address));
         }
         addFree(options, NodeKeys.CONTROLLER_LISTENER, listeners.controller());
         addFree(options, NodeKeys.ADMIN_LISTENER, listeners.admin());

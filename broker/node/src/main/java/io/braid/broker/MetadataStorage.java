@@ -67,7 +67,7 @@ final class MetadataStorage {
 
     private static TopicStore.Settings settings(NodeConfig config) {
         return new TopicStore.Settings(
-                config.values().get(MemoryKeys.TOPIC_FLUSH_COUNT),
+                config.get(MemoryKeys.TOPIC_FLUSH_COUNT),
                 MemoryPlan.of(config.values()).bytes(MemoryShare.TOPIC_CACHE));
     }
 }

@@ -76,10 +76,8 @@ record NodeSecurity(
                 clients,
                 of(ListenerConfig.ofAdmin(config.values()), files),
                 streams.isPresent() ? of(streams.get(), files) : ListenerSecurity.NONE,
-                MetricsLogin.read(config.values().get(NodeKeys.METRICS_PASSWORD_FILE)),
-                InitialUsers.read(
-                        config.values().get(SaslKeys.INITIAL_USERS),
-                        config.values().get(SaslKeys.INITIAL_USERS_INLINE)));
+                MetricsLogin.read(config.get(NodeKeys.METRICS_PASSWORD_FILE)),
+                InitialUsers.read(config.get(SaslKeys.INITIAL_USERS), config.get(SaslKeys.INITIAL_USERS_INLINE)));
     }
 
     private static ListenerSecurity of(ListenerConfig listener, CertificateFiles files) throws IOException {

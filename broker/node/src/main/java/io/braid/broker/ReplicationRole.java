@@ -4,6 +4,8 @@ import io.braid.broker.component.Component;
 import io.braid.broker.config.CopyLimits;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.LeaderLinks;
@@ -72,7 +74,7 @@ final class ReplicationRole implements Component {
         // Shards may still respond to followers after shutdown, when their connections are closed.
         this.readers = NodeRuntime.discarding(node.runtime().pool("braid-replica-reader-%d", READER_THREADS));
         this.copying = new CopySettings(config);
-        this.copyLimits = config.replication().copying();
+        this.copyLimits = copying.of(ClusterImage.EMPTY);
         int brokerId = config.node().nodeId();
         this.throttled = new ThrottledShards(brokerId);
         ReplicatedShards replicated = new ReplicatedShards(node.shards());
@@ -85,13 +87,13 @@ final class ReplicationRole implements Component {
                 others,
                 node.metadata(),
                 readers);
-        NodeConfig.Replication settings = config.replication();
+
         this.links = new LeaderLinks(
                 new ReplicaFetchSettings(
                         brokerId,
-                        settings.fetchMaxBytes(),
-                        settings.fetchWaitMaxMs(),
-                        settings.copying(),
+                        config.get(ReplicationKeys.FETCH_MAX_BYTES),
+                        config.get(ReplicationKeys.FETCH_WAIT_MAX_MS),
+                        copyLimits,
                         tls.options()
                                 .withMemory(new LargeFrames(node.memory().bytes(MemoryShare.REPLICATION_RESPONSES)))),
                 replicated,
@@ -103,9 +105,7 @@ final class ReplicationRole implements Component {
                 .withConnections(connections);
         this.server = ProtocolServer.bind(
                 defaults.withMaxFrameBytes(
-                                Math.max(
-                                        MAX_REQUEST_BYTES,
-                                        enclosing(config.network().maxRequestBytes())),
+                                Math.max(MAX_REQUEST_BYTES, enclosing(config.get(NodeKeys.SOCKET_REQUEST_MAX_BYTES))),
                                 enclosing(MAX_REQUEST_BYTES))
                         .withInFlight(
                                 MAX_REQUESTS_IN_FLIGHT,

@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.LogMetrics;
 import io.braid.broker.metrics.NodeGauges;
@@ -60,11 +61,9 @@ final class ShardRole implements Component {
         return new Shards(
                 runtime,
                 new ReplicaConfig(
-                        config.node().nodeId(),
-                        node.logConfig().flush(),
-                        config.replication().lagTimeMaxMs()),
+                        config.node().nodeId(), node.logConfig().flush(), config.get(ReplicationKeys.LAG_TIME_MAX_MS)),
                 node.logs(),
-                config.requests().shardThreads(),
+                config.get(NodeKeys.SHARD_THREADS),
                 new InSyncChangeBatches(
                         metadata::submit,
                         () -> metadata.image().metadataVersion() >= MetadataVersion.IN_SYNC_ROUNDS,
@@ -86,8 +85,8 @@ final class ShardRole implements Component {
 
     private int recoveryThreads() {
         return node.values().isSet(NodeKeys.RECOVERY_THREADS.name())
-                ? node.config().log().recoveryThreadsPerDirectory()
-                        * node.config().log().directories().size()
+                ? node.config().get(NodeKeys.RECOVERY_THREADS)
+                        * node.config().logDirectories().size()
                 : Parallelism.ofProcess().threads();
     }
 
@@ -111,7 +110,7 @@ final class ShardRole implements Component {
         }
         gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
         gauges.bind(NodeGauges.Level.SHARDS_RECOVERING, shards::recovering);
-        for (Path directory : node.config().log().directories()) {
+        for (Path directory : node.config().logDirectories()) {
             Volume volume = new Volume(directory);
             gauges.bind(NodeGauges.Labeled.DISK_FREE, directory.toString(), volume::usableBytes);
             gauges.bind(NodeGauges.Labeled.DISK_SIZE, directory.toString(), volume::totalBytes);

@@ -35,7 +35,7 @@ public final class StartChecks {
         beforeStart(config);
         try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL)) {
             var unused = NodeSecurity.of(config, files);
-            for (Path directory : config.log().directories()) {
+            for (Path directory : config.logDirectories()) {
                 requireWritable(directory);
                 MetaProperties.open(directory, config.node().nodeId());
             }
@@ -52,7 +52,7 @@ public final class StartChecks {
                     "event=keys_without_effect keys=\"{}\" see=docs/reference/configuration.md",
                     String.join(" ", withoutEffect));
         }
-        for (Path directory : config.log().directories()) {
+        for (Path directory : config.logDirectories()) {
             rejectKafkaData(NodeKeys.LOG_DIRS, directory);
         }
         rejectKafkaData(QuorumKeys.METADATA_LOG_DIR, config.quorum().directory());

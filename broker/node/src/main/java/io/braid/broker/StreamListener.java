@@ -44,7 +44,7 @@ final class StreamListener implements AutoCloseable {
         this.node = node;
         this.memoryBytes = node.memory().bytes(MemoryShare.LIVE_STREAMS);
         this.server = new StreamServer(
-                node.runtime(), node.config().network().threads(), memoryBytes / IDLE_DIVISOR, descriptors);
+                node.runtime(), node.config().networkThreads(), memoryBytes / IDLE_DIVISOR, descriptors);
         this.timer = node.runtime().scheduler("braid-stream-tokens");
     }
 

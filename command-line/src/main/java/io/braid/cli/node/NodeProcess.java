@@ -41,9 +41,8 @@ public final class NodeProcess {
         if (config == null) {
             return ExitCode.USAGE;
         }
-        Parallelism.ofProcess()
-                .nettyProperties(config.network().threads())
-                .forEach((name, value) -> System.getProperties().putIfAbsent(name, value.toString()));
+        Parallelism.ofProcess().nettyProperties(config.networkThreads()).forEach((name, value) -> System.getProperties()
+                .putIfAbsent(name, value.toString()));
         AtomicBoolean stopRequested = new AtomicBoolean();
         Thread main = Thread.currentThread();
         StopSignals.onStop(() -> {
@@ -93,7 +92,7 @@ public final class NodeProcess {
             }
         }
         show(NodeKeys.ADMIN_LISTENER, List.of(addresses.admin()));
-        show(NodeKeys.LOG_DIRS, config.log().directories());
+        show(NodeKeys.LOG_DIRS, config.logDirectories());
         return ExitCode.DONE;
     }
 

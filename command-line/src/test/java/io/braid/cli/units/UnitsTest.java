@@ -50,10 +50,10 @@ class UnitsTest {
         Map<String, String> plain =
                 Map.of("ms", "3600000", "s", "3600", "minutes", "60", "hours", "1", "bytes", "1000", "bytes/s", "1000");
         assertThat(NodeKeys.TABLE.keys())
-                .filteredOn(key -> plain.containsKey(key.unit()))
+                .filteredOn(key -> plain.containsKey(key.type().unit()))
                 .isNotEmpty()
                 .allSatisfy(key -> assertThat(
-                                Units.plain(Map.of(key.name(), key.unit().startsWith("bytes") ? "1KB" : "1h")))
-                        .containsEntry(key.name(), plain.get(key.unit())));
+                                Units.plain(Map.of(key.name(), key.type().unit().startsWith("bytes") ? "1KB" : "1h")))
+                        .containsEntry(key.name(), plain.get(key.type().unit())));
     }
 }

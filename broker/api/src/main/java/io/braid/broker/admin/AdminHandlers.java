@@ -7,6 +7,7 @@ import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.GroupConfigs;
 import io.braid.broker.config.LoggerLevels;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumKeys;
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.config.TopicConfigs;
@@ -103,7 +104,7 @@ public record AdminHandlers(
                 .kafka(
                         ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
                         new DescribeTopicPartitionsHandler(
-                                views, authorizer, node.requests().maxDescribedPartitions(), background))
+                                views, authorizer, node.get(NodeKeys.MAX_REQUEST_PARTITIONS), background))
                 .kafka(ApiKeys.DESCRIBE_CLUSTER, new DescribeClusterHandler(views, authorizer))
                 .kafka(ApiKeys.DESCRIBE_QUORUM, new DescribeQuorumHandler(quorum, metadata.runtime()::wallMs))
                 .kafka(

@@ -151,7 +151,15 @@ public final class BrokerConfigs {
         return key.type().parse(synonyms(key, node, dynamic).get(0).value());
     }
 
-    static List<Synonym> synonyms(ConfigKey<?> key, ConfigValues node, DynamicConfigs dynamic) {
+    /** Returns the values of a topic or group key without an override: those of its broker key, or its own default. */
+    static List<Synonym> inherited(ConfigKey<?> key, ConfigValues node, DynamicConfigs dynamic) {
+        return key.brokerKey()
+                .flatMap(NodeKeys.TABLE::find)
+                .map(brokerKey -> synonyms(brokerKey, node, dynamic))
+                .orElseGet(() -> List.of(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
+    }
+
+    private static List<Synonym> synonyms(ConfigKey<?> key, ConfigValues node, DynamicConfigs dynamic) {
         List<Synonym> synonyms = new ArrayList<>();
         String name = key.name();
         if (isDynamic(key)) {
@@ -167,7 +175,8 @@ public final class BrokerConfigs {
         return synonyms;
     }
 
-    private static void add(List<Synonym> synonyms, String name, String value, ConfigSource source) {
+    /** Adds the value from a source, unless it is null. */
+    static void add(List<Synonym> synonyms, String name, String value, ConfigSource source) {
         if (value != null) {
             synonyms.add(new Synonym(name, value, source));
         }

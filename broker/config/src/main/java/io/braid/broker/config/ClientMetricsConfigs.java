@@ -96,10 +96,7 @@ public final class ClientMetricsConfigs {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : TABLE.keys()) {
             List<Synonym> synonyms = new ArrayList<>();
-            String override = overrides.get(key.name());
-            if (override != null) {
-                synonyms.add(new Synonym(key.name(), override, ConfigSource.CLIENT_METRICS));
-            }
+            BrokerConfigs.add(synonyms, key.name(), overrides.get(key.name()), ConfigSource.CLIENT_METRICS);
             synonyms.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT));
             entries.add(ConfigEntry.of(key, false, synonyms).withoutDefault());
         }

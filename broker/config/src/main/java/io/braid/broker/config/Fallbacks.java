@@ -110,7 +110,7 @@ final class Fallbacks {
     /** Returns whether a broker or a controller has used the node's directories. */
     static boolean holdsData(NodeConfig config) {
         return Files.isDirectory(config.quorum().directory().resolve("metadata"))
-                || config.log().directories().stream()
+                || config.logDirectories().stream()
                         .anyMatch(directory -> Files.exists(directory.resolve(META_PROPERTIES)));
     }
 

@@ -52,15 +52,8 @@ public final class GroupConfigs {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : GroupKeys.TABLE.keys()) {
             List<Synonym> synonyms = new ArrayList<>();
-            String override = overrides.get(key.name());
-            if (override != null) {
-                synonyms.add(new Synonym(key.name(), override, ConfigSource.GROUP));
-            }
-            key.brokerKey()
-                    .flatMap(NodeKeys.TABLE::find)
-                    .ifPresentOrElse(
-                            brokerKey -> synonyms.addAll(BrokerConfigs.synonyms(brokerKey, node, dynamic)),
-                            () -> synonyms.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
+            BrokerConfigs.add(synonyms, key.name(), overrides.get(key.name()), ConfigSource.GROUP);
+            synonyms.addAll(BrokerConfigs.inherited(key, node, dynamic));
             entries.add(ConfigEntry.of(key, false, synonyms));
         }
         return entries;

@@ -92,17 +92,9 @@ public final class ListenerConfig {
         return isSecured(values) ? Optional.empty() : Optional.of(SecurityProtocol.PLAINTEXT);
     }
 
-    private static SecurityProtocol namedLike(Listener listener) {
-        return SecurityProtocol.names().contains(listener.name())
-                ? SecurityProtocol.forName(listener.name())
-                : SecurityProtocol.PLAINTEXT;
-    }
-
     private static boolean isSecured(ConfigValues values) {
-        Map<String, SecurityProtocol> protocols = values.get(ListenerKeys.PROTOCOLS);
-        return values.get(NodeKeys.LISTENERS).stream()
-                        .map(listener -> protocols.getOrDefault(listener.name(), namedLike(listener)))
-                        .anyMatch(protocol -> protocol != SecurityProtocol.PLAINTEXT)
+        RawSettings node = new RawSettings(values.given());
+        return values.get(NodeKeys.LISTENERS).stream().map(Listener::name).anyMatch(node::isSecured)
                 || values.given().keySet().stream()
                         .anyMatch(name -> name.startsWith("ssl.")
                                 || name.startsWith("sasl.")

@@ -1,8 +1,5 @@
 package io.braid.broker.config;
 
-import io.braid.log.config.FlushMode;
-import io.braid.log.config.RewriteConfig;
-import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.memory.Parallelism;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -16,18 +13,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The static configuration of a node, grouped by component. Immutable.
+ * The static configuration of a node, with the values that are derived from several keys or read often. Immutable.
  *
  * @param values the same settings as strings, for DescribeConfigs
  */
 public record NodeConfig(
         Identity node,
         Listeners listeners,
-        Log log,
+        List<Path> logDirectories,
         Topics topics,
-        Network network,
-        Requests requests,
-        Replication replication,
         Quorum quorum,
         ConfigValues values) {
 
@@ -74,27 +68,6 @@ public record NodeConfig(
         }
     }
 
-    /** The settings of the shared logs. */
-    public record Log(
-            List<Path> directories,
-            FlushMode flush,
-            int flushBytes,
-            long flushIntervalMs,
-            int segmentBytes,
-            int segmentInitialBytes,
-            long rollMs,
-            long checkpointBytes,
-            long minFreeBytes,
-            int recoveryThreadsPerDirectory,
-            long producerExpirationMs,
-            long stateCacheBytes,
-            long retentionCheckIntervalMs,
-            RewriteConfig rewrite) {
-        public Log {
-            directories = List.copyOf(directories);
-        }
-    }
-
     /** The defaults and limits for topics. */
     public record Topics(
             int numPartitions,
@@ -102,39 +75,6 @@ public record NodeConfig(
             boolean autoCreate,
             boolean deleteEnabled,
             int maxPartitions) {}
-
-    /**
-     * The socket settings of the client listeners.
-     *
-     * @param threads the number of event loops, at least 1
-     * @param maxIdleMs the idle timeout, or -1 for none
-     * @param sendBufferBytes the send buffer size, or -1 for the OS default
-     * @param receiveBufferBytes the receive buffer size, or -1 for the OS default
-     */
-    public record Network(
-            int threads,
-            long maxIdleMs,
-            int maxRequestBytes,
-            int sendBufferBytes,
-            int receiveBufferBytes,
-            int backlog,
-            long maxConnectionResponseBytes) {}
-
-    /** The settings for produce, fetch and describe requests. */
-    public record Requests(
-            int shardThreads,
-            int readerThreads,
-            int fetchMaxBytes,
-            int maxFetchSessions,
-            int maxDescribedPartitions,
-            boolean rackAwareFetch) {}
-
-    /**
-     * The replication settings.
-     *
-     * @param copying the initial limits, which can be updated dynamically
-     */
-    public record Replication(int fetchMaxBytes, int fetchWaitMaxMs, long lagTimeMaxMs, CopyLimits copying) {}
 
     /**
      * The settings of the metadata quorum and of the broker's session with it.
@@ -166,7 +106,15 @@ public record NodeConfig(
     }
 
     /** The PEM files with the private key, the certificate chain and the trusted CA certificates. */
-    public record TlsPaths(Path key, Path certificate, Path authority) {}
+    public record TlsPaths(Path key, Path certificate, Path authority) {
+        /** Returns the files that three keys name, or empty if they are not set. */
+        public static Optional<TlsPaths> of(ConfigValues values, List<ConfigKey<String>> keys) {
+            List<Path> files = keys.stream().map(values::get).map(Path::of).toList();
+            return values.get(keys.get(0)).isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new TlsPaths(files.get(0), files.get(1), files.get(2)));
+        }
+    }
 
     /**
      * Parses a node's configuration. Relative paths are resolved against the working directory.
@@ -192,27 +140,15 @@ public record NodeConfig(
         return new NodeConfig(
                 identity(values),
                 listeners(values),
-                log(values, FileSystems.getDefault()),
+                logDirectories(values, FileSystems.getDefault()),
                 topics(values),
-                network(values),
-                requests(values),
-                replication(values),
                 quorum(values, FileSystems.getDefault()),
                 values);
     }
 
     /** Returns the configuration with its data directories on another file system. */
     public NodeConfig on(FileSystem files) {
-        return new NodeConfig(
-                node,
-                listeners,
-                log(values, files),
-                topics,
-                network,
-                requests,
-                replication,
-                quorum(values, files),
-                values);
+        return new NodeConfig(node, listeners, logDirectories(values, files), topics, quorum(values, files), values);
     }
 
     /**
@@ -222,6 +158,17 @@ public record NodeConfig(
     public boolean hasOptionalAdminPort() {
         return values.isSet(KafkaKeys.CONTROLLER_LISTENER_NAMES.name())
                 && !values.isSet(NodeKeys.ADMIN_LISTENER.name());
+    }
+
+    /** Parses the static value of a key. Do not call it for each request. */
+    public <T> T get(ConfigKey<T> key) {
+        return values.get(key);
+    }
+
+    /** Returns the number of event loops for a listener, which is at least 1. */
+    public int networkThreads() {
+        int threads = get(NodeKeys.NUM_NETWORK_THREADS);
+        return threads > 0 ? threads : Parallelism.ofProcess().threads();
     }
 
     public RemoteStorageSettings remoteStorage() {
@@ -270,29 +217,8 @@ public record NodeConfig(
                 v.get(NodeKeys.ADMIN_LISTENER));
     }
 
-    private static Log log(ConfigValues v, FileSystem files) {
-        return new Log(
-                v.get(NodeKeys.LOG_DIRS).stream().map(files::getPath).toList(),
-                v.get(NodeKeys.FLUSH),
-                v.get(NodeKeys.LOG_FLUSH_BYTES),
-                v.get(NodeKeys.LOG_FLUSH_INTERVAL_MS),
-                v.get(NodeKeys.LOG_SEGMENT_BYTES),
-                v.get(NodeKeys.LOG_SEGMENT_INITIAL_BYTES),
-                v.get(NodeKeys.LOG_ROLL_MS),
-                v.get(NodeKeys.LOG_CHECKPOINT_BYTES),
-                v.get(NodeKeys.LOG_MIN_FREE_BYTES),
-                v.get(NodeKeys.RECOVERY_THREADS),
-                v.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS),
-                MemoryPlan.of(v).bytes(MemoryShare.STATE_CACHE),
-                v.get(NodeKeys.RETENTION_CHECK_INTERVAL_MS),
-                new RewriteConfig(
-                        v.get(RewriteKeys.THREADS),
-                        v.get(RewriteKeys.BYTES_PER_SECOND),
-                        v.get(RewriteKeys.MIN_DEAD_RATIO),
-                        RewriteKeys.maxDeadAgeMs(v),
-                        v.get(RewriteKeys.SORT_AFTER_MS),
-                        v.get(RewriteKeys.MERGE_SEGMENTS),
-                        v.get(RewriteKeys.INTERVAL_MS)));
+    private static List<Path> logDirectories(ConfigValues v, FileSystem files) {
+        return v.get(NodeKeys.LOG_DIRS).stream().map(files::getPath).toList();
     }
 
     private static Topics topics(ConfigValues v) {
@@ -302,37 +228,6 @@ public record NodeConfig(
                 v.get(TopicDefaultKeys.AUTO_CREATE_TOPICS),
                 v.get(TopicDefaultKeys.DELETE_TOPIC_ENABLE),
                 v.get(TopicDefaultKeys.MAX_TOPIC_PARTITIONS));
-    }
-
-    private static Network network(ConfigValues v) {
-        int threads = v.get(NodeKeys.NUM_NETWORK_THREADS);
-        return new Network(
-                threads > 0 ? threads : Parallelism.ofProcess().threads(),
-                v.get(NodeKeys.CONNECTIONS_MAX_IDLE_MS),
-                v.get(NodeKeys.SOCKET_REQUEST_MAX_BYTES),
-                v.get(NodeKeys.SOCKET_SEND_BUFFER_BYTES),
-                v.get(NodeKeys.SOCKET_RECEIVE_BUFFER_BYTES),
-                v.get(NodeKeys.SOCKET_LISTEN_BACKLOG),
-                v.get(NodeKeys.CONNECTION_MAX_RESPONSE_BYTES));
-    }
-
-    private static Requests requests(ConfigValues v) {
-        return new Requests(
-                v.get(NodeKeys.SHARD_THREADS),
-                v.get(NodeKeys.IO_THREADS),
-                v.get(NodeKeys.FETCH_MAX_BYTES),
-                v.get(NodeKeys.MAX_FETCH_SESSIONS),
-                v.get(NodeKeys.MAX_REQUEST_PARTITIONS),
-                !v.get(NodeKeys.REPLICA_SELECTOR_CLASS).equals(NodeKeys.LEADER_SELECTOR));
-    }
-
-    private static Replication replication(ConfigValues v) {
-        return new Replication(
-                v.get(ReplicationKeys.FETCH_MAX_BYTES),
-                v.get(ReplicationKeys.FETCH_WAIT_MAX_MS),
-                v.get(ReplicationKeys.LAG_TIME_MAX_MS),
-                new CopyLimits(
-                        v.get(ReplicationKeys.CATCH_UP_BYTES_PER_SECOND), v.get(ReplicationKeys.MOVE_MAX_CONCURRENT)));
     }
 
     private static Quorum quorum(ConfigValues v, FileSystem files) {
@@ -351,16 +246,6 @@ public record NodeConfig(
                 v.get(QuorumKeys.AUTO_LEADER_REBALANCE)
                         ? v.get(QuorumKeys.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS) * 1000L
                         : 0,
-                raftTls(v));
-    }
-
-    private static Optional<TlsPaths> raftTls(ConfigValues v) {
-        String key = v.get(QuorumKeys.RAFT_TLS_KEY);
-        return key.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new TlsPaths(
-                        Path.of(key),
-                        Path.of(v.get(QuorumKeys.RAFT_TLS_CERTIFICATE)),
-                        Path.of(v.get(QuorumKeys.RAFT_TLS_AUTHORITY))));
+                TlsPaths.of(v, QuorumKeys.RAFT_TLS_FILES));
     }
 }

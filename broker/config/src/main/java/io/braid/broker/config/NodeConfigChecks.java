@@ -4,9 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -80,8 +78,7 @@ final class NodeConfigChecks {
 
     private void protocols(List<Listener> clients) {
         for (Listener listener : clients) {
-            Optional<SecurityProtocol> protocol = ListenerConfig.protocol(values, listener);
-            if (protocol.isEmpty()) {
+            if (ListenerConfig.protocol(values, listener).isEmpty()) {
                 reject(
                         ListenerKeys.PROTOCOLS,
                         "defines no security protocol for " + listener + "; add " + listener.name()
@@ -137,8 +134,7 @@ final class NodeConfigChecks {
                             && !other.name().equals(listener.name()));
             if (!direct.isEmpty() && !known) {
                 problems.add(new ConfigProblem(
-                        ListenerConfig.PREFIX + listener.name().toLowerCase(Locale.ROOT) + "."
-                                + ListenerKeys.DIRECT.name(),
+                        ListenerConfig.prefixFor(listener.name()) + ListenerKeys.DIRECT.name(),
                         direct,
                         "must name another listener defined in listeners"));
             }
@@ -209,8 +205,8 @@ final class NodeConfigChecks {
             path(NodeKeys.LOG_DIRS, directory);
         }
         path(QuorumKeys.METADATA_LOG_DIR, values.get(QuorumKeys.METADATA_LOG_DIR));
-        tls(List.of(QuorumKeys.RAFT_TLS_KEY, QuorumKeys.RAFT_TLS_CERTIFICATE, QuorumKeys.RAFT_TLS_AUTHORITY));
-        tls(TlsKeys.all());
+        tls(QuorumKeys.RAFT_TLS_FILES);
+        tls(TlsKeys.FILES);
         if (values.get(TlsKeys.FROM_LISTENERS) && !values.get(TlsKeys.KEY).isEmpty()) {
             reject(TlsKeys.FROM_LISTENERS, "cannot be combined with " + TlsKeys.KEY + "; remove one of the two");
         }
@@ -270,30 +266,27 @@ final class NodeConfigChecks {
     }
 
     private void sizes() {
-        if (values.get(NodeKeys.LOG_SEGMENT_INITIAL_BYTES) > values.get(NodeKeys.LOG_SEGMENT_BYTES)) {
-            reject(NodeKeys.LOG_SEGMENT_INITIAL_BYTES, "must be at most log.segment.bytes");
+        requireAtMost(NodeKeys.LOG_SEGMENT_INITIAL_BYTES, NodeKeys.LOG_SEGMENT_BYTES);
+        requireAtMost(TopicDefaultKeys.NUM_PARTITIONS, TopicDefaultKeys.MAX_TOPIC_PARTITIONS);
+        requireAtMost(ReplicationKeys.FETCH_WAIT_MAX_MS, ReplicationKeys.LAG_TIME_MAX_MS);
+    }
+
+    private void requireAtMost(ConfigKey<Integer> key, ConfigKey<? extends Number> limit) {
+        if (values.get(key) > values.get(limit).longValue()) {
+            reject(key, "must be at most " + limit);
         }
-        if (values.get(TopicDefaultKeys.NUM_PARTITIONS) > values.get(TopicDefaultKeys.MAX_TOPIC_PARTITIONS)) {
-            reject(TopicDefaultKeys.NUM_PARTITIONS, "must be at most max.topic.partitions");
-        }
-        if (values.get(ReplicationKeys.FETCH_WAIT_MAX_MS) > values.get(ReplicationKeys.LAG_TIME_MAX_MS)) {
-            reject(ReplicationKeys.FETCH_WAIT_MAX_MS, "must be at most replica.lag.time.max.ms");
+    }
+
+    private void requireLess(ConfigKey<Integer> key, ConfigKey<Integer> limit) {
+        if (values.get(key) >= values.get(limit)) {
+            reject(key, "must be less than " + limit);
         }
     }
 
     private void groups() {
-        if (values.get(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS) > values.get(CoordinatorKeys.MAX_SESSION_TIMEOUT_MS)) {
-            reject(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS, "must be at most group.max.session.timeout.ms");
-        }
-        if (values.get(CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS)
-                >= values.get(CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS)) {
-            reject(
-                    CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS,
-                    "must be less than group.consumer.session.timeout.ms");
-        }
-        if (values.get(StreamsGroupKeys.HEARTBEAT_INTERVAL_MS) >= values.get(StreamsGroupKeys.SESSION_TIMEOUT_MS)) {
-            reject(StreamsGroupKeys.HEARTBEAT_INTERVAL_MS, "must be less than group.streams.session.timeout.ms");
-        }
+        requireAtMost(CoordinatorKeys.MIN_SESSION_TIMEOUT_MS, CoordinatorKeys.MAX_SESSION_TIMEOUT_MS);
+        requireLess(CoordinatorKeys.CONSUMER_HEARTBEAT_INTERVAL_MS, CoordinatorKeys.CONSUMER_SESSION_TIMEOUT_MS);
+        requireLess(StreamsGroupKeys.HEARTBEAT_INTERVAL_MS, StreamsGroupKeys.SESSION_TIMEOUT_MS);
         if (values.get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR) == 0) {
             reject(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR, "must be -1 or at least 1");
         }

@@ -278,7 +278,7 @@ public final class NodeKeys {
                     + " the limit, responses shrink to 64 KiB. The limit is capped at an eighth of the direct"
                     + " memory.");
     /** Kafka's class name for the selector that it uses by default. */
-    static final String LEADER_SELECTOR = "org.apache.kafka.common.replica.LeaderSelector";
+    public static final String LEADER_SELECTOR = "org.apache.kafka.common.replica.LeaderSelector";
 
     public static final ConfigKey<String> REPLICA_SELECTOR_CLASS = key(
             "replica.selector.class",

@@ -93,5 +93,8 @@ public final class QuorumKeys {
             "The PEM file with the CA certificates that sign the controllers' certificates. Anyone with a"
                     + " certificate from these CAs can write metadata, so use a dedicated CA.");
 
+    static final List<ConfigKey<String>> RAFT_TLS_FILES =
+            List.of(RAFT_TLS_KEY, RAFT_TLS_CERTIFICATE, RAFT_TLS_AUTHORITY);
+
     private QuorumKeys() {}
 }

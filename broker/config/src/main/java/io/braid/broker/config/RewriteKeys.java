@@ -5,6 +5,8 @@ import static io.braid.broker.config.ConfigType.decimal;
 import static io.braid.broker.config.ConfigType.integer;
 import static io.braid.broker.config.ConfigType.longInteger;
 
+import io.braid.log.config.RewriteConfig;
+
 /** The node keys that control when segments are rewritten. */
 public final class RewriteKeys {
     public static final ConfigKey<Integer> THREADS = key(
@@ -57,6 +59,17 @@ public final class RewriteKeys {
             "The minimum interval at which each log is checked for segments to rewrite.");
 
     private RewriteKeys() {}
+
+    public static RewriteConfig settings(ConfigValues values) {
+        return new RewriteConfig(
+                values.get(THREADS),
+                values.get(BYTES_PER_SECOND),
+                values.get(MIN_DEAD_RATIO),
+                maxDeadAgeMs(values),
+                values.get(SORT_AFTER_MS),
+                values.get(MERGE_SEGMENTS),
+                values.get(INTERVAL_MS));
+    }
 
     /** The rest of the deadline is left for sealing, finding and rewriting the segments. */
     static long maxDeadAgeMs(ConfigValues values) {

@@ -3,10 +3,7 @@ package io.braid.broker.config;
 import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigType.text;
 
-import io.braid.broker.config.NodeConfig.TlsPaths;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /** The keys for mutual TLS between the nodes of a cluster. */
 public final class TlsKeys {
@@ -44,18 +41,7 @@ public final class TlsKeys {
             "Whether a secured node may use plaintext between nodes without a health warning. Set it only if no client can reach"
                     + " controller.listener, raft.listener and inter.broker.listener, because they grant full access.");
 
+    public static final List<ConfigKey<String>> FILES = List.of(KEY, CERTIFICATE, AUTHORITY);
+
     private TlsKeys() {}
-
-    static List<ConfigKey<String>> all() {
-        return List.of(KEY, CERTIFICATE, AUTHORITY);
-    }
-
-    /** Returns the paths of the files, or empty if TLS is not configured. */
-    public static Optional<TlsPaths> paths(ConfigValues values) {
-        String key = values.get(KEY);
-        return key.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new TlsPaths(Path.of(key), Path.of(values.get(CERTIFICATE)), Path.of(values.get(AUTHORITY))));
-    }
 }

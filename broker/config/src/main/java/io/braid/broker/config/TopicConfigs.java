@@ -218,10 +218,7 @@ public final class TopicConfigs {
     private List<Synonym> synonyms(
             ConfigKey<?> key, Map<String, String> own, List<PrefixRules.Rule> rules, DynamicConfigs dynamic) {
         List<Synonym> synonyms = new ArrayList<>();
-        String override = own.get(key.name());
-        if (override != null) {
-            synonyms.add(new Synonym(key.name(), override, ConfigSource.TOPIC));
-        }
+        BrokerConfigs.add(synonyms, key.name(), own.get(key.name()), ConfigSource.TOPIC);
         for (PrefixRules.Rule rule : rules) {
             String value = rule.settings().get(key.name());
             if (value != null) {
@@ -229,11 +226,7 @@ public final class TopicConfigs {
                 synonyms.add(new Synonym(RuleName.of(rule, key), value, ConfigSource.DYNAMIC_DEFAULT_BROKER));
             }
         }
-        key.brokerKey()
-                .flatMap(NodeKeys.TABLE::find)
-                .ifPresentOrElse(
-                        brokerKey -> synonyms.addAll(BrokerConfigs.synonyms(brokerKey, node, dynamic)),
-                        () -> synonyms.add(new Synonym(key.name(), key.defaultText(), ConfigSource.DEFAULT)));
+        synonyms.addAll(BrokerConfigs.inherited(key, node, dynamic));
         return synonyms;
     }
 }

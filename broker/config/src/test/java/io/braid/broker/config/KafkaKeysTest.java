@@ -222,9 +222,9 @@ class KafkaKeysTest {
                 "queued.max.request.bytes", "-1"));
 
         assertThat(List.of(
-                        (long) config.log().segmentBytes(),
-                        config.log().flushIntervalMs(),
-                        (long) config.replication().fetchMaxBytes(),
+                        (long) config.get(NodeKeys.LOG_SEGMENT_BYTES),
+                        config.get(NodeKeys.LOG_FLUSH_INTERVAL_MS),
+                        (long) config.get(ReplicationKeys.FETCH_MAX_BYTES),
                         MemoryPlan.of(config.values()).requestedBytes(MemoryShare.CLIENT_REQUESTS)))
                 .containsExactly(1L << 30, 3_600_000L, 64L << 20, Long.MAX_VALUE);
     }

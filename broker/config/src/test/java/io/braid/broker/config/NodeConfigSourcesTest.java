@@ -72,7 +72,7 @@ class NodeConfigSourcesTest {
         assertThat(config.listeners().advertised()).isEqualTo(config.listeners().clients());
         assertThat(List.of(config.listeners().controller(), config.listeners().interBroker()))
                 .allMatch(address -> address.host().equals("127.0.0.1"));
-        assertThat(config.log().directories()).containsExactly(Path.of("/data"));
+        assertThat(config.logDirectories()).containsExactly(Path.of("/data"));
     }
 
     @Test
@@ -92,9 +92,9 @@ class NodeConfigSourcesTest {
         Files.createFile(directory.resolve("meta.properties"));
         NodeConfigSources sources = inImage("", "KAFKA_LOG_DIRS=/elsewhere");
 
-        assertThat(sources.parse().log().directories()).containsExactly(directory);
+        assertThat(sources.parse().logDirectories()).containsExactly(directory);
         assertThat(sources.warnings()).singleElement().asString().startsWith("event=log_dirs_kept");
-        assertThat(inImage("", "BRAID_LOG_DIRS=/elsewhere").parse().log().directories())
+        assertThat(inImage("", "BRAID_LOG_DIRS=/elsewhere").parse().logDirectories())
                 .containsExactly(Path.of("/elsewhere"));
     }
 

@@ -29,10 +29,10 @@ class NodeConfigTest {
         assertThat(config.node().rack()).isEmpty();
         assertThat(config.listeners().clients()).containsExactly(Listener.parse("PLAINTEXT://127.0.0.1:9092"));
         assertThat(config.listeners().advertised()).isEqualTo(config.listeners().clients());
-        assertThat(config.log().directories()).containsExactly(Path.of("./braid-data"));
+        assertThat(config.logDirectories()).containsExactly(Path.of("./braid-data"));
         assertThat(config.quorum().voters()).isEmpty();
         assertThat(config.quorum().directory()).isEqualTo(Path.of("./braid-data"));
-        assertThat(config.network().threads()).isPositive();
+        assertThat(config.networkThreads()).isPositive();
     }
 
     @ParameterizedTest

@@ -81,7 +81,7 @@ public final class SaslHandlers implements Component {
                 listeners.put(listener.name(), ListenerLogins.of(metadata.runtime(), settings, metadata::image));
             }
         }
-        return new SaslHandlers(listeners, config.values().get(SaslKeys.FAILURE_DELAY_MS), metadata);
+        return new SaslHandlers(listeners, config.get(SaslKeys.FAILURE_DELAY_MS), metadata);
     }
 
     /** Returns the password checker for clients that do not use the Kafka protocol. */

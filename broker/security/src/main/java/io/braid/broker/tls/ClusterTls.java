@@ -64,7 +64,7 @@ public final class ClusterTls {
             files.follow("raft", pathsOf(paths), () -> read("raft", paths, files.expiry()));
             raft = Optional.of(new TlsFiles(paths.key(), paths.certificate(), paths.authority()));
         }
-        Optional<NodeConfig.TlsPaths> paths = TlsKeys.paths(values);
+        Optional<NodeConfig.TlsPaths> paths = NodeConfig.TlsPaths.of(values, TlsKeys.FILES);
         ClusterTls brokers = new ClusterTls(
                 paths.isEmpty()
                         ? Optional.empty()

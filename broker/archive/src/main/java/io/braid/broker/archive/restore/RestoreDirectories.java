@@ -53,7 +53,7 @@ public final class RestoreDirectories implements AutoCloseable {
 
     /** Returns whether the directories hold this node of the cluster, and no unfinished restore. */
     public static boolean holdNodeOf(String clusterId, NodeConfig config) throws IOException {
-        for (Path path : config.log().directories()) {
+        for (Path path : config.logDirectories()) {
             if (hasIdentity(path, config, clusterId)) {
                 return unfinished(config).isEmpty();
             }
@@ -62,7 +62,7 @@ public final class RestoreDirectories implements AutoCloseable {
     }
 
     private static Set<Path> paths(NodeConfig config) {
-        Set<Path> paths = new LinkedHashSet<>(config.log().directories());
+        Set<Path> paths = new LinkedHashSet<>(config.logDirectories());
         if (config.node().isController()) {
             paths.add(config.quorum().directory());
         }
@@ -125,7 +125,7 @@ public final class RestoreDirectories implements AutoCloseable {
 
     /** Locks and marks the directories. */
     void begin(RestorePlan plan, NodeRuntime runtime, DiskDriver disk) throws IOException {
-        for (Path path : config.log().directories()) {
+        for (Path path : config.logDirectories()) {
             try {
                 logs.add(LogDirectory.open(
                         path, LogConfig.defaults(), LogListener.NONE, SegmentStore.LOCAL, runtime, disk));
@@ -152,7 +152,7 @@ public final class RestoreDirectories implements AutoCloseable {
 
     /** Returns temporary space for the topic files of the restore point. */
     TopicFileAccess topicFiles(NodeRuntime runtime) {
-        topics = new TopicStore(runtime, config.log().directories().get(0), TopicStore.Settings.DEFAULT, e -> {});
+        topics = new TopicStore(runtime, config.logDirectories().get(0), TopicStore.Settings.DEFAULT, e -> {});
         return topics.temporaryFiles();
     }
 

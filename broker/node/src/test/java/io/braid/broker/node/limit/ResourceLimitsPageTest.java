@@ -66,7 +66,7 @@ class ResourceLimitsPageTest {
                     .find(limit.setting())
                     .orElseThrow(() -> new AssertionError("no such setting: " + limit.setting()));
             value = limit.value() >= 0 ? value : key.defaultText();
-            unit = unit.isEmpty() ? key.unit() : unit;
+            unit = unit.isEmpty() ? key.type().unit() : unit;
         }
         return "| %s | %s | %s | %s | %s |\n"
                 .formatted(
