@@ -22,23 +22,9 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
  * Handles DescribeAclsPage, which is DescribeAcls with pagination, ordered by principal and resource. Each page scans
  * the resources of all principals.
  */
-final class AclsPageHandler implements RespondingHandler<ListPageRequest, ListPageResponse> {
+record AclsPageHandler(MetadataSource metadata, boolean enabled, Executor executor)
+        implements RespondingHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
-
-    private final MetadataSource metadata;
-    private final boolean enabled;
-    private final Executor background;
-
-    AclsPageHandler(MetadataSource metadata, boolean enabled, Executor background) {
-        this.metadata = metadata;
-        this.enabled = enabled;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, ListPageRequest request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {

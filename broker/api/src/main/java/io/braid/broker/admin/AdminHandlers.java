@@ -3,6 +3,7 @@ package io.braid.broker.admin;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.config.BrokerConfigs;
+import io.braid.broker.config.ClientMetricsConfigs;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.GroupConfigs;
 import io.braid.broker.config.LoggerLevels;
@@ -85,7 +86,12 @@ public record AdminHandlers(
         TopicConfigs topicConfigs = new TopicConfigs(values);
         ListenerViews views = new ListenerViews(nodeId, metadata, readiness, GatewayView.of(node));
         ResourceConfigs configs = new ResourceConfigs(
-                nodeId, topicConfigs, new BrokerConfigs(values), new GroupConfigs(values), LoggerLevels.ofProcess());
+                nodeId,
+                topicConfigs,
+                new BrokerConfigs(values),
+                new GroupConfigs(values),
+                new ClientMetricsConfigs(),
+                LoggerLevels.ofProcess());
         ConfigAlterer alterer = new ConfigAlterer(metadata, authorizer, configs);
         PoolPolicy policy = poolPolicy(node);
         TopicCreator creator = new TopicCreator(nodeId, metadata, topicConfigs, TopicDefaults.of(node), policy);

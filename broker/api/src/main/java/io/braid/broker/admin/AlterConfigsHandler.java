@@ -7,6 +7,7 @@ import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.ConfigChange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
@@ -15,14 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles the legacy AlterConfigs API, which replaces all configs of a resource with the given ones. */
-public final class AlterConfigsHandler implements RespondingHandler<AlterConfigsRequestData, AlterConfigsResponseData> {
-
-    private final ConfigAlterer alterer;
-
-    public AlterConfigsHandler(ConfigAlterer alterer) {
-        this.alterer = alterer;
-    }
-
+public record AlterConfigsHandler(ConfigAlterer alterer)
+        implements RespondingHandler<AlterConfigsRequestData, AlterConfigsResponseData> {
     @Override
     public CompletableFuture<AlterConfigsResponseData> respond(
             Caller caller, short version, AlterConfigsRequestData request) {
@@ -35,28 +30,26 @@ public final class AlterConfigsHandler implements RespondingHandler<AlterConfigs
                                 .map(config -> new Edit(ConfigChange.Kind.SET.id(), config.name(), config.value()))
                                 .toList()))
                 .toList();
-        return alterer.alter(caller, alterations, request.validateOnly()).thenApply(errors -> {
-            AlterConfigsResponseData response = new AlterConfigsResponseData();
-            int next = 0;
-            for (AlterConfigsResource resource : request.resources()) {
-                response.responses().add(result(resource, errors.get(next++)));
-            }
-            return response;
-        });
+        return alterer.alter(caller, alterations, request.validateOnly())
+                .thenApply(errors -> response(request, errors::get));
     }
 
     @Override
     public AlterConfigsResponseData failure(short version, AlterConfigsRequestData request, Errors error) {
-        AlterConfigsResponseData response = new AlterConfigsResponseData();
-        request.resources().forEach(resource -> response.responses().add(result(resource, new ApiError(error, null))));
-        return response;
+        return response(request, index -> new ApiError(error, null));
     }
 
-    private static AlterConfigsResourceResponse result(AlterConfigsResource resource, ApiError error) {
-        return new AlterConfigsResourceResponse()
-                .setResourceType(resource.resourceType())
-                .setResourceName(resource.resourceName())
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null);
+    private static AlterConfigsResponseData response(AlterConfigsRequestData request, IntFunction<ApiError> results) {
+        AlterConfigsResponseData response = new AlterConfigsResponseData();
+        for (AlterConfigsResource resource : request.resources()) {
+            ApiError error = results.apply(response.responses().size());
+            response.responses()
+                    .add(new AlterConfigsResourceResponse()
+                            .setResourceType(resource.resourceType())
+                            .setResourceName(resource.resourceName())
+                            .setErrorCode(error.error().code())
+                            .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null));
+        }
+        return response;
     }
 }

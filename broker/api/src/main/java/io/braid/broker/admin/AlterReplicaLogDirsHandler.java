@@ -22,12 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles AlterReplicaLogDirs (KIP-113). A partition is stored in the log of its shard, so it cannot move to another
  * directory. A request for its current directory succeeds, because the plans of Kafka's tools contain such requests.
  */
-record AlterReplicaLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs logDirs, Executor background)
+record AlterReplicaLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs logDirs, Executor executor)
         implements RespondingHandler<AlterReplicaLogDirsRequestData, AlterReplicaLogDirsResponseData> {
-    @Override
-    public Executor executorFor(short version, AlterReplicaLogDirsRequestData request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<AlterReplicaLogDirsResponseData> respond(

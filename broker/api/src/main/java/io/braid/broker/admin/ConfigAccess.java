@@ -1,5 +1,7 @@
 package io.braid.broker.admin;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RuleName;
@@ -40,18 +42,15 @@ final class ConfigAccess {
     /** Authorizes the choice of a dead-letter topic, which the broker later creates and writes to on the caller's behalf. */
     static Optional<ApiError> deniedDeadLetters(Authorizer authorizer, Caller caller, String topic, boolean exists) {
         if (!authorizer.allowsOnTopic(caller, AclOperation.WRITE, topic)) {
-            return Optional.of(new ApiError(
+            return error(
                     Errors.TOPIC_AUTHORIZATION_FAILED,
-                    "Sending dead letters to " + topic + " requires WRITE permission on that topic."));
+                    "Sending dead letters to " + topic + " requires WRITE permission on that topic.");
         }
-        return exists
-                        || authorizer.quietly().allowsOnCluster(caller, AclOperation.CREATE)
-                        || authorizer.allowsOnTopic(caller, AclOperation.CREATE, topic)
+        return exists || authorizer.allowsCreation(caller, topic)
                 ? Optional.empty()
-                : Optional.of(new ApiError(
+                : error(
                         Errors.TOPIC_AUTHORIZATION_FAILED,
-                        "The dead-letter topic " + topic
-                                + " does not exist, so naming it requires CREATE permission."));
+                        "The dead-letter topic " + topic + " does not exist, so naming it requires CREATE permission.");
     }
 
     private static Optional<ApiError> unless(boolean allowed, Errors error) {

@@ -1,15 +1,16 @@
 package io.braid.broker.admin;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.ConfigEntry;
 import io.braid.broker.config.ListEdit;
 import io.braid.broker.config.QueueKeys;
-import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.CommandBatch;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.schema.registry.SubjectAccess;
 import io.braid.controller.Command;
-import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Kind;
 import io.braid.controller.ConfigChange.Operation;
@@ -39,26 +40,13 @@ import org.slf4j.LoggerFactory;
  * Validates config changes and submits the valid ones to the quorum, for both AlterConfigs and IncrementalAlterConfigs.
  * The changes to one resource are atomic. Thread-safe.
  */
-public final class ConfigAlterer {
-
+public record ConfigAlterer(MetadataSource metadata, Authorizer authorizer, ResourceConfigs configs) {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigAlterer.class);
     private static final Set<String> DEAD_LETTER_KEYS =
             Set.of(QueueKeys.DEAD_LETTER_TOPIC.name(), QueueKeys.DEAD_LETTER_COPY_RECORD.name());
 
     private static final Comparator<ConfigResource> RESOURCE_ORDER =
             Comparator.comparing(ConfigResource::type).thenComparing(ConfigResource::name);
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final ResourceConfigs configs;
-    private final LoggerAlterer loggers;
-
-    public ConfigAlterer(MetadataSource metadata, Authorizer authorizer, ResourceConfigs configs) {
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.configs = configs;
-        this.loggers = new LoggerAlterer(configs.loggers());
-    }
 
     /**
      * One requested change to a key.
@@ -88,37 +76,27 @@ public final class ConfigAlterer {
         Map<ConfigResource, Long> times = alterations.stream()
                 .collect(Collectors.groupingBy(
                         Alteration::resource, () -> new TreeMap<>(RESOURCE_ORDER), Collectors.counting()));
-        List<ApiError> results = new ArrayList<>();
-        List<Integer> positions = new ArrayList<>();
-        List<ConfigChange> changes = new ArrayList<>();
+        CommandBatch<ConfigChange> batch = new CommandBatch<>();
         for (Alteration alteration : alterations) {
             Optional<ApiError> rejection = times.get(alteration.resource()) > 1
                     ? error(Errors.INVALID_REQUEST, "Each resource must appear at most once.")
                     : validate(caller, image, alteration);
-            if (rejection.isEmpty() && alteration.resource().type() == ConfigResource.Type.BROKER_LOGGER) {
+            if (rejection.isPresent()) {
+                batch.addResult(rejection.get());
+            } else if (alteration.resource().type() == ConfigResource.Type.BROKER_LOGGER) {
                 if (!validateOnly) {
-                    loggers.change(alteration.edits());
+                    new LoggerAlterer(configs.loggers()).change(alteration.edits());
                 }
-            } else if (rejection.isEmpty()) {
+                batch.addResult(ApiError.NONE);
+            } else {
                 if (!validateOnly) {
                     warnOfKeysWithoutEffect(alteration);
                 }
-                positions.add(results.size());
-                changes.add(change(caller, image, alteration));
+                batch.add(change(caller, image, alteration));
             }
-            results.add(rejection.orElse(ApiError.NONE));
         }
-        if (changes.isEmpty()) {
-            return CompletableFuture.completedFuture(results);
-        }
-        return metadata.submitFor(caller.principal(), new Command.AlterConfigs(changes, validateOnly))
-                .thenApply(result -> {
-                    List<CommandResult.Item> items = CommandItems.of(result, changes.size());
-                    for (int i = 0; i < items.size(); i++) {
-                        results.set(positions.get(i), CommandItems.errorOf(items.get(i)));
-                    }
-                    return results;
-                });
+        return batch.submit(
+                changes -> metadata.submitFor(caller.principal(), new Command.AlterConfigs(changes, validateOnly)));
     }
 
     /**
@@ -207,7 +185,7 @@ public final class ConfigAlterer {
     private Optional<ApiError> invalid(ClusterImage image, Alteration alteration) {
         ConfigResource resource = alteration.resource();
         if (resource.type() == ConfigResource.Type.BROKER_LOGGER) {
-            return loggers.validate(alteration);
+            return new LoggerAlterer(configs.loggers()).validate(alteration);
         }
         for (Edit edit : alteration.edits()) {
             Kind kind = Kind.of(edit.kind());
@@ -244,13 +222,11 @@ public final class ConfigAlterer {
     private Optional<ApiError> invalidEdit(ClusterImage image, ConfigResource resource, Kind kind, Edit edit) {
         Optional<ConfigEntry> key = find(configs.inherited(image, resource), edit.key());
         if (key.isEmpty() || !key.get().key().isList()) {
-            return key.isEmpty()
-                            && configs.invalid(resource, edit.key(), edit.value())
-                                    .isPresent()
-                    ? configs.invalid(resource, edit.key(), edit.value())
-                    : error(
-                            Errors.INVALID_CONFIG,
-                            "Can't " + kind + " to key " + edit.key() + " because its type is not LIST.");
+            Optional<ApiError> unknown =
+                    key.isEmpty() ? configs.invalid(resource, edit.key(), edit.value()) : Optional.empty();
+            return unknown.or(() -> error(
+                    Errors.INVALID_CONFIG,
+                    "Can't " + kind + " to key " + edit.key() + " because its type is not LIST."));
         }
         String now = ConfigLocation.of(resource)
                 .in(image)
@@ -284,9 +260,5 @@ public final class ConfigAlterer {
 
     private static Optional<ConfigEntry> find(List<ConfigEntry> entries, String key) {
         return entries.stream().filter(entry -> entry.name().equals(key)).findFirst();
-    }
-
-    private static Optional<ApiError> error(Errors error, String message) {
-        return Optional.of(new ApiError(error, message));
     }
 }

@@ -2,13 +2,12 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.CommandItems;
+import io.braid.broker.handler.CommandBatch;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
-import io.braid.controller.CommandResult;
 import io.braid.image.HostPattern;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclBinding;
@@ -28,50 +27,37 @@ import org.apache.kafka.common.resource.ResourceType;
  * Handles CreateAcls. Creates the valid ACLs; as in Kafka, an ACL that already exists counts as a success. Returns
  * {@link Errors#SECURITY_DISABLED} if the node has no authorizer.
  */
-public final class CreateAclsHandler implements RespondingHandler<CreateAclsRequestData, CreateAclsResponseData> {
-
-    private final MetadataSource metadata;
-    private final boolean enabled;
-
-    public CreateAclsHandler(MetadataSource metadata, boolean enabled) {
-        this.metadata = metadata;
-        this.enabled = enabled;
-    }
-
+public record CreateAclsHandler(MetadataSource metadata, boolean enabled)
+        implements RespondingHandler<CreateAclsRequestData, CreateAclsResponseData> {
     @Override
     public CompletableFuture<CreateAclsResponseData> respond(
             Caller caller, short version, CreateAclsRequestData request) {
         if (!enabled) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.SECURITY_DISABLED));
         }
-        List<AclCreationResult> results = new ArrayList<>();
-        List<AclCreationResult> submitted = new ArrayList<>();
-        List<AclBinding> valid = new ArrayList<>();
+        CommandBatch<AclBinding> batch = new CommandBatch<>();
         for (AclCreation creation : request.creations()) {
-            AclCreationResult result = new AclCreationResult();
-            results.add(result);
             String problem = validate(creation);
             if (problem.isEmpty()) {
-                valid.add(CreateAclsRequest.aclBinding(creation));
-                submitted.add(result);
+                batch.add(CreateAclsRequest.aclBinding(creation));
             } else {
-                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(problem);
+                batch.addResult(new ApiError(Errors.INVALID_REQUEST, problem));
             }
         }
-        CreateAclsResponseData response = new CreateAclsResponseData().setResults(results);
-        if (valid.isEmpty()) {
-            return CompletableFuture.completedFuture(response);
-        }
-        return metadata.submit(new Command.AlterAcls(true, valid)).thenApply(created -> {
-            List<CommandResult.Item> items = CommandItems.of(created, valid.size());
-            for (int i = 0; i < items.size(); i++) {
-                if (items.get(i).error() != Errors.DUPLICATE_RESOURCE) {
-                    ApiError error = CommandItems.errorOf(items.get(i));
-                    submitted.get(i).setErrorCode(error.error().code()).setErrorMessage(error.message());
-                }
+        return batch.submit(acls -> metadata.submit(new Command.AlterAcls(true, acls)))
+                .thenApply(CreateAclsHandler::response);
+    }
+
+    private static CreateAclsResponseData response(List<ApiError> results) {
+        CreateAclsResponseData response = new CreateAclsResponseData();
+        for (ApiError error : results) {
+            AclCreationResult result = new AclCreationResult();
+            if (!error.is(Errors.DUPLICATE_RESOURCE)) {
+                result.setErrorCode(error.error().code()).setErrorMessage(error.message());
             }
-            return response;
-        });
+            response.results().add(result);
+        }
+        return response;
     }
 
     /** Returns why an ACL is invalid, using Kafka's message where there is one, or "" if it is valid. */
@@ -112,11 +98,7 @@ public final class CreateAclsHandler implements RespondingHandler<CreateAclsRequ
 
     @Override
     public CreateAclsResponseData failure(short version, CreateAclsRequestData request, Errors error) {
-        CreateAclsResponseData response = new CreateAclsResponseData();
-        request.creations().forEach(creation -> response.results()
-                .add(new AclCreationResult()
-                        .setErrorCode(error.code())
-                        .setErrorMessage(DescribeAclsHandler.messageOf(error))));
-        return response;
+        ApiError result = new ApiError(error, DescribeAclsHandler.messageOf(error));
+        return response(Collections.nCopies(request.creations().size(), result));
     }
 }

@@ -31,8 +31,8 @@ import org.apache.kafka.common.requests.ApiError;
  * Handles DeleteAcls: deletes and returns the ACLs that match the filters. Returns {@link Errors#SECURITY_DISABLED} if
  * the node has no authorizer.
  */
-public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
-
+public record DeleteAclsHandler(MetadataSource metadata, boolean enabled, Executor background)
+        implements ChargingHandler<DeleteAclsRequestData, DeleteAclsResponseData> {
     private static final long MATCH_BYTES = 64;
 
     /** A hash map of ACLs would take quadratic time for colliding names. */
@@ -44,16 +44,6 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
             .thenComparing(acl -> acl.entry().host())
             .thenComparing(acl -> acl.entry().operation())
             .thenComparing(acl -> acl.entry().permissionType());
-
-    private final MetadataSource metadata;
-    private final boolean enabled;
-    private final Executor background;
-
-    public DeleteAclsHandler(MetadataSource metadata, boolean enabled, Executor background) {
-        this.metadata = metadata;
-        this.enabled = enabled;
-        this.background = background;
-    }
 
     @Override
     public CompletableFuture<DeleteAclsResponseData> respond(
@@ -69,11 +59,8 @@ public final class DeleteAclsHandler implements ChargingHandler<DeleteAclsReques
                                 ? delete(request, memory)
                                 : CompletableFuture.completedFuture(failure(
                                         request,
-                                        new ApiError(
-                                                current.error(),
-                                                current.message().isEmpty()
-                                                        ? current.error().message()
-                                                        : current.message()))),
+                                        CommandItems.errorOf(
+                                                CommandItems.of(current, 1).get(0)))),
                         background);
     }
 

@@ -18,23 +18,8 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
  * Handles DescribeAcls: returns the ACLs that match a filter. Returns {@link Errors#SECURITY_DISABLED} if the node has
  * no authorizer.
  */
-public final class DescribeAclsHandler implements RespondingHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
-
-    private final MetadataSource metadata;
-    private final boolean enabled;
-    private final Executor background;
-
-    public DescribeAclsHandler(MetadataSource metadata, boolean enabled, Executor background) {
-        this.metadata = metadata;
-        this.enabled = enabled;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, DescribeAclsRequestData request) {
-        return background;
-    }
-
+public record DescribeAclsHandler(MetadataSource metadata, boolean enabled, Executor executor)
+        implements RespondingHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
     @Override
     public CompletableFuture<DescribeAclsResponseData> respond(
             Caller caller, short version, DescribeAclsRequestData request) {

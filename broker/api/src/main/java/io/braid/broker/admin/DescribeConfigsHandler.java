@@ -35,21 +35,10 @@ import org.apache.kafka.common.requests.ApiError;
  * Handles DescribeConfigs for topics, prefix rules, this broker and its loggers, cluster-wide broker defaults (broker
  * ""), groups, and client metrics subscriptions.
  */
-public final class DescribeConfigsHandler
+public record DescribeConfigsHandler(MetadataSource metadata, Authorizer authorizer, ResourceConfigs configs)
         implements ChargingHandler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
-
     /** The estimated heap usage of a config entry and its synonyms, whose strings are shared with the metadata. */
     private static final int ENTRY_BYTES = 192;
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final ResourceConfigs configs;
-
-    public DescribeConfigsHandler(MetadataSource metadata, Authorizer authorizer, ResourceConfigs configs) {
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.configs = configs;
-    }
 
     @Override
     public CompletableFuture<DescribeConfigsResponseData> respond(

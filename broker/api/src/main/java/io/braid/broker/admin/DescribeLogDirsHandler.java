@@ -32,29 +32,11 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>A requested partition is listed if this broker has a replica of it, with size 0 if it was never written. A request
  * for all partitions omits those without data, because they use no space and there may be millions.
  */
-public final class DescribeLogDirsHandler
+public record DescribeLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs logDirs, Executor executor)
         implements ChargingHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
     // The approximate heap size of the entries of a response.
     private static final int TOPIC_BYTES = 160;
     private static final int PARTITION_BYTES = 48;
-
-    private final int nodeId;
-    private final MetadataSource metadata;
-    private final LogDirs logDirs;
-    private final Executor background;
-
-    /** Creates a handler that builds its responses on {@code background}. */
-    public DescribeLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs logDirs, Executor background) {
-        this.nodeId = nodeId;
-        this.metadata = metadata;
-        this.logDirs = logDirs;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, DescribeLogDirsRequestData request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<DescribeLogDirsResponseData> respond(
@@ -78,7 +60,7 @@ public final class DescribeLogDirsHandler
             });
         }
         return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-                .thenApplyAsync(done -> response(byShard), background);
+                .thenApplyAsync(done -> response(byShard), executor);
     }
 
     @Override

@@ -23,24 +23,14 @@ import org.apache.kafka.common.protocol.Errors;
  * {@code __cluster_metadata}. The high watermark is the Raft commit index, and the leader epoch is the term. Brokers
  * that do not vote are listed as observers; the HTTP API gets all brokers. The data comes from the active controller,
  * because only it knows the progress of the other nodes.
+ *
+ * @param quorum queries the active controller for the state of the quorum
+ * @param nowMs wall-clock time in milliseconds
  */
-public final class DescribeQuorumHandler
+public record DescribeQuorumHandler(Supplier<CompletableFuture<QuorumInfo>> quorum, LongSupplier nowMs)
         implements RespondingHandler<DescribeQuorumRequestData, DescribeQuorumResponseData> {
-
     private static final String RAFT_LISTENER = "RAFT";
     private static final short FIRST_VERSION_WITH_NODES = 2;
-
-    private final Supplier<CompletableFuture<QuorumInfo>> quorum;
-    private final LongSupplier nowMs;
-
-    /**
-     * @param quorum queries the active controller for the state of the quorum
-     * @param nowMs wall-clock time in milliseconds
-     */
-    public DescribeQuorumHandler(Supplier<CompletableFuture<QuorumInfo>> quorum, LongSupplier nowMs) {
-        this.nowMs = nowMs;
-        this.quorum = quorum;
-    }
 
     @Override
     public CompletableFuture<DescribeQuorumResponseData> respond(

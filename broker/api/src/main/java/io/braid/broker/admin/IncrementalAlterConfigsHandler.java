@@ -6,6 +6,7 @@ import io.braid.broker.admin.ConfigAlterer.Edit;
 import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
@@ -14,15 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles IncrementalAlterConfigs (KIP-339), which sets, deletes, appends to or subtracts from individual keys. */
-public final class IncrementalAlterConfigsHandler
+public record IncrementalAlterConfigsHandler(ConfigAlterer alterer)
         implements RespondingHandler<IncrementalAlterConfigsRequestData, IncrementalAlterConfigsResponseData> {
-
-    private final ConfigAlterer alterer;
-
-    public IncrementalAlterConfigsHandler(ConfigAlterer alterer) {
-        this.alterer = alterer;
-    }
-
     @Override
     public CompletableFuture<IncrementalAlterConfigsResponseData> respond(
             Caller caller, short version, IncrementalAlterConfigsRequestData request) {
@@ -35,29 +29,28 @@ public final class IncrementalAlterConfigsHandler
                                 .map(config -> new Edit(config.configOperation(), config.name(), config.value()))
                                 .toList()))
                 .toList();
-        return alterer.alter(caller, alterations, request.validateOnly()).thenApply(errors -> {
-            IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
-            int next = 0;
-            for (AlterConfigsResource resource : request.resources()) {
-                response.responses().add(result(resource, errors.get(next++)));
-            }
-            return response;
-        });
+        return alterer.alter(caller, alterations, request.validateOnly())
+                .thenApply(errors -> response(request, errors::get));
     }
 
     @Override
     public IncrementalAlterConfigsResponseData failure(
             short version, IncrementalAlterConfigsRequestData request, Errors error) {
-        IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
-        request.resources().forEach(resource -> response.responses().add(result(resource, new ApiError(error, null))));
-        return response;
+        return response(request, index -> new ApiError(error, null));
     }
 
-    private static AlterConfigsResourceResponse result(AlterConfigsResource resource, ApiError error) {
-        return new AlterConfigsResourceResponse()
-                .setResourceType(resource.resourceType())
-                .setResourceName(resource.resourceName())
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null);
+    private static IncrementalAlterConfigsResponseData response(
+            IncrementalAlterConfigsRequestData request, IntFunction<ApiError> results) {
+        IncrementalAlterConfigsResponseData response = new IncrementalAlterConfigsResponseData();
+        for (AlterConfigsResource resource : request.resources()) {
+            ApiError error = results.apply(response.responses().size());
+            response.responses()
+                    .add(new AlterConfigsResourceResponse()
+                            .setResourceType(resource.resourceType())
+                            .setResourceName(resource.resourceName())
+                            .setErrorCode(error.error().code())
+                            .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null));
+        }
+        return response;
     }
 }

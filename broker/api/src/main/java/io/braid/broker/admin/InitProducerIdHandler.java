@@ -17,20 +17,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * Handles InitProducerId. An idempotent producer always gets a new id with epoch 0, even if it sends an earlier id.
  * Requests with a transactional id go to the coordinator.
  */
-public final class InitProducerIdHandler
+public record InitProducerIdHandler(Authorizer authorizer, ProducerIds ids, TransactionalProducers transactional)
         implements RespondingHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
-
     private static final short FIRST_VERSION_WITH_FENCED = 4;
-
-    private final Authorizer authorizer;
-    private final ProducerIds ids;
-    private final TransactionalProducers transactional;
-
-    public InitProducerIdHandler(Authorizer authorizer, ProducerIds ids, TransactionalProducers transactional) {
-        this.authorizer = authorizer;
-        this.ids = ids;
-        this.transactional = transactional;
-    }
 
     @Override
     public CompletableFuture<InitProducerIdResponseData> respond(

@@ -21,28 +21,15 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles ListConfigResources (KIP-1142): lists all topics, prefix rules and brokers, and the groups that have configs.
  * Version 0 lists only client metrics subscriptions (KIP-714). The type {@link ClusterImage#PREFIX_RULE_RESOURCE}
  * selects only prefix rules.
+ *
+ * @param executor builds the responses, which may list all topics
  */
-public final class ListConfigResourcesHandler
+public record ListConfigResourcesHandler(MetadataSource metadata, Executor executor)
         implements ChargingHandler<ListConfigResourcesRequestData, ListConfigResourcesResponseData> {
-
     private static final Set<ConfigResource.Type> ALL = EnumSet.complementOf(EnumSet.of(ConfigResource.Type.UNKNOWN));
 
     /** The heap bytes of a listed resource, without the characters of its name. */
     private static final int ROW_BYTES = 72;
-
-    private final MetadataSource metadata;
-    private final Executor background;
-
-    /** @param background builds the responses, which may list all topics */
-    public ListConfigResourcesHandler(MetadataSource metadata, Executor background) {
-        this.metadata = metadata;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, ListConfigResourcesRequestData request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<ListConfigResourcesResponseData> respond(

@@ -1,5 +1,7 @@
 package io.braid.broker.admin;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.admin.ConfigAlterer.Alteration;
 import io.braid.broker.admin.ConfigAlterer.Edit;
 import io.braid.broker.config.LoggerLevels;
@@ -13,19 +15,11 @@ import org.apache.kafka.common.requests.ApiError;
  * Validates and applies changes to this broker's log levels (IncrementalAlterConfigs for BROKER_LOGGER). Log levels are
  * not stored in the metadata. Thread-safe.
  */
-final class LoggerAlterer {
-
-    private final LoggerLevels loggers;
-
-    LoggerAlterer(LoggerLevels loggers) {
-        this.loggers = loggers;
-    }
-
+record LoggerAlterer(LoggerLevels loggers) {
     /** Returns the first validation error, or empty if the changes are valid. */
     Optional<ApiError> validate(Alteration alteration) {
         if (alteration.replaceAll()) {
-            return Optional.of(new ApiError(
-                    Errors.INVALID_REQUEST, "AlterConfigs cannot change log levels; use IncrementalAlterConfigs."));
+            return error(Errors.INVALID_REQUEST, "AlterConfigs cannot change log levels; use IncrementalAlterConfigs.");
         }
         return alteration.edits().stream()
                 .flatMap(edit -> validate(edit).stream())
@@ -50,13 +44,11 @@ final class LoggerAlterer {
                         .map(problem -> new ApiError(Errors.INVALID_CONFIG, problem.message()));
             case DELETE ->
                 edit.key().equals(LoggerLevels.ROOT)
-                        ? Optional.of(new ApiError(
-                                Errors.INVALID_REQUEST, "Removing the log level of the root logger is not allowed"))
+                        ? error(Errors.INVALID_REQUEST, "Removing the log level of the root logger is not allowed")
                         : loggers.checkName(edit.key())
                                 .map(problem -> new ApiError(Errors.INVALID_CONFIG, problem.message()));
             case APPEND, SUBTRACT ->
-                Optional.of(new ApiError(
-                        Errors.INVALID_REQUEST, kind + " operation is not allowed for the BROKER_LOGGER resource"));
+                error(Errors.INVALID_REQUEST, kind + " operation is not allowed for the BROKER_LOGGER resource");
         };
     }
 }

@@ -1,5 +1,7 @@
 package io.braid.broker.admin;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.CleanupPolicy;
 import io.braid.broker.config.ClientMetricsConfigs;
@@ -14,6 +16,7 @@ import io.braid.broker.config.RuleName;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.config.TopicKeys;
+import io.braid.broker.topic.Rejections;
 import io.braid.broker.topic.TopicCreator;
 import io.braid.controller.NewTopicDefaults;
 import io.braid.image.BrokerImage;
@@ -25,40 +28,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Uniform access to the configs of all resource types, as the config APIs address them. Thread-safe. */
-public final class ResourceConfigs {
-
+/**
+ * Uniform access to the configs of all resource types, as the config APIs address them. Thread-safe.
+ *
+ * @param nodeId this broker's id; only its own broker configs can be described
+ */
+public record ResourceConfigs(
+        int nodeId,
+        TopicConfigs topics,
+        BrokerConfigs brokers,
+        GroupConfigs groups,
+        ClientMetricsConfigs clientMetrics,
+        LoggerLevels loggers) {
     /** The maximum length of a topic name. */
     private static final int MAX_PREFIX = 249;
-
-    private final int nodeId;
-    private final TopicConfigs topics;
-    private final BrokerConfigs brokers;
-    private final GroupConfigs groups;
-    private final ClientMetricsConfigs clientMetrics = new ClientMetricsConfigs();
-    private final LoggerLevels loggers;
-
-    /** @param nodeId this broker's id; only its own broker configs can be described */
-    public ResourceConfigs(
-            int nodeId, TopicConfigs topics, BrokerConfigs brokers, GroupConfigs groups, LoggerLevels loggers) {
-        this.nodeId = nodeId;
-        this.topics = topics;
-        this.brokers = brokers;
-        this.groups = groups;
-        this.loggers = loggers;
-    }
 
     /** Returns an error if the resource name is invalid on this broker, whether or not the resource exists. */
     Optional<ApiError> validateResource(ConfigResource resource) {
         String name = resource.name();
         return switch (resource.type()) {
             case TOPIC ->
-                RuleName.prefix(resource).map(ResourceConfigs::invalidPrefix).orElseGet(() -> invalidTopic(name));
+                RuleName.prefix(resource)
+                        .map(ResourceConfigs::invalidPrefix)
+                        .orElseGet(() -> Rejections.invalidName(name));
             case BROKER -> wrongBroker(name);
             case GROUP ->
                 name.isEmpty() ? error(Errors.INVALID_REQUEST, "Group name must not be empty") : Optional.empty();
@@ -164,10 +160,6 @@ public final class ResourceConfigs {
         return brokers.nearestKey(key);
     }
 
-    LoggerLevels loggers() {
-        return loggers;
-    }
-
     private static DynamicConfigs brokerConfigs(
             DynamicConfigs dynamic, ConfigResource resource, Map<String, String> set) {
         return resource.name().isEmpty()
@@ -236,15 +228,6 @@ public final class ResourceConfigs {
                                 + " letters, digits, '.', '_' and '-'.");
     }
 
-    private static Optional<ApiError> invalidTopic(String name) {
-        try {
-            Topic.validate(name);
-            return Optional.empty();
-        } catch (InvalidTopicException e) {
-            return error(Errors.INVALID_TOPIC_EXCEPTION, e.getMessage());
-        }
-    }
-
     private Optional<ApiError> wrongBroker(String name) {
         if (name.isEmpty() || name.equals(Integer.toString(nodeId))) {
             return Optional.empty();
@@ -258,9 +241,5 @@ public final class ResourceConfigs {
 
     private static Optional<ApiError> invalidConfig(ConfigProblem problem) {
         return error(Errors.INVALID_CONFIG, problem.message());
-    }
-
-    private static Optional<ApiError> error(Errors error, String message) {
-        return Optional.of(new ApiError(error, message));
     }
 }

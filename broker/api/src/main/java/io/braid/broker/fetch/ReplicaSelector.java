@@ -10,18 +10,11 @@ import java.util.Optional;
  *
  * <p>All partitions of a shard have the same replicas, so a consumer of many partitions is redirected once per
  * partition but to only a few brokers.
+ *
+ * @param rackAware whether to redirect consumers at all (replica.selector.class)
  */
-final class ReplicaSelector {
+record ReplicaSelector(int brokerId, boolean rackAware) {
     static final int LEADER = -1;
-
-    private final int brokerId;
-    private final boolean rackAware;
-
-    /** @param rackAware whether to redirect consumers at all (replica.selector.class) */
-    ReplicaSelector(int brokerId, boolean rackAware) {
-        this.brokerId = brokerId;
-        this.rackAware = rackAware;
-    }
 
     /**
      * Returns the preferred read replica, or {@link #LEADER}. Only the leader redirects consumers.

@@ -15,25 +15,16 @@ import org.apache.kafka.common.resource.ResourceType;
  * Handles DescribeCluster (KIP-700): lists the brokers, including fenced ones on request (KIP-1073). Controller
  * endpoints are not supported.
  */
-public final class DescribeClusterHandler
+public record DescribeClusterHandler(ListenerViews views, Authorizer authorizer)
         implements RespondingHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
-
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
-
-    private final ListenerViews views;
-    private final Authorizer authorizer;
-
-    public DescribeClusterHandler(ListenerViews views, Authorizer authorizer) {
-        this.views = views;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<DescribeClusterResponseData> respond(
             Caller caller, short version, DescribeClusterRequestData request) {
         if (request.endpointType() != BROKERS) {
-            return CompletableFuture.completedFuture(wrongEndpoint(request.endpointType()));
+            return CompletableFuture.completedFuture(wrongEndpoint(version, request));
         }
         ListenerView view = views.of(caller.listener());
         DescribeClusterResponseData response = new DescribeClusterResponseData()
@@ -49,10 +40,7 @@ public final class DescribeClusterHandler
                             .setIsFenced(node.fenced()));
         }
         if (request.includeClusterAuthorizedOperations()) {
-            response.setClusterAuthorizedOperations(
-                    authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE)
-                            ? authorizer.allowedOperations(caller, ResourceType.CLUSTER, Authorizer.CLUSTER)
-                            : 0);
+            response.setClusterAuthorizedOperations(clusterOperations(authorizer, caller));
         }
         return CompletableFuture.completedFuture(response);
     }
@@ -62,14 +50,18 @@ public final class DescribeClusterHandler
         return new DescribeClusterResponseData().setErrorCode(error.code()).setErrorMessage(error.message());
     }
 
-    private static DescribeClusterResponseData wrongEndpoint(byte type) {
-        return type == CONTROLLERS
-                ? new DescribeClusterResponseData()
-                        .setErrorCode(Errors.MISMATCHED_ENDPOINT_TYPE.code())
+    static int clusterOperations(Authorizer authorizer, Caller caller) {
+        return authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE)
+                ? authorizer.allowedOperations(caller, ResourceType.CLUSTER, Authorizer.CLUSTER)
+                : 0;
+    }
+
+    private DescribeClusterResponseData wrongEndpoint(short version, DescribeClusterRequestData request) {
+        return request.endpointType() == CONTROLLERS
+                ? failure(version, request, Errors.MISMATCHED_ENDPOINT_TYPE)
                         .setErrorMessage("The request was sent to an endpoint of type BROKER, but we wanted an endpoint"
                                 + " of type CONTROLLER")
-                : new DescribeClusterResponseData()
-                        .setErrorCode(Errors.UNSUPPORTED_ENDPOINT_TYPE.code())
-                        .setErrorMessage("Unsupported endpoint type " + type);
+                : failure(version, request, Errors.UNSUPPORTED_ENDPOINT_TYPE)
+                        .setErrorMessage("Unsupported endpoint type " + request.endpointType());
     }
 }

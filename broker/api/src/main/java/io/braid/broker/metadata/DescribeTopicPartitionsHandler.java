@@ -28,29 +28,13 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * <p>The cost of a page depends on its size, not on the number of topics . Eligible
  * leader replicas are not supported, so those fields are empty lists.
+ *
+ * @param maxPartitions {@code max.request.partition.size.limit}, the limit per page
+ * @param background serves requests for all topics
  */
-public final class DescribeTopicPartitionsHandler
+public record DescribeTopicPartitionsHandler(
+        ListenerViews views, Authorizer authorizer, int maxPartitions, Executor background)
         implements RespondingHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
-
-    private final ListenerViews views;
-    private final Authorizer authorizer;
-    private final int maxPartitions;
-    private final Executor background;
-
-    /**
-     * @param maxPartitions {@code max.request.partition.size.limit}, the limit per page
-     * @param background serves requests for all topics
-     */
-    public DescribeTopicPartitionsHandler(
-            ListenerViews views, Authorizer authorizer, int maxPartitions, Executor background) {
-
-        this.views = views;
-        this.authorizer = authorizer;
-
-        this.maxPartitions = maxPartitions;
-        this.background = background;
-    }
-
     @Override
     public Executor executorFor(short version, DescribeTopicPartitionsRequestData request) {
         return request.topics().isEmpty() ? background : INLINE;

@@ -45,9 +45,19 @@ import org.apache.kafka.common.resource.ResourceType;
  * <p>A leader is advertised only once it accepts writes (see {@link ShardReadiness}). Responses and the leader hints in
  * Produce and Fetch responses (KIP-951) come from the same metadata image, so Metadata never lags behind an epoch that
  * this broker has announced.
+ *
+ * @param autoCreator creates missing topics
+ * @param autoCreate tests {@code auto.create.topics.enable} for a name, as set by a prefix rule or this broker
+ * @param background serves requests that are too large for an event loop
  */
-public final class MetadataHandler implements ChargingHandler<MetadataRequestData, MetadataResponseData> {
-
+public record MetadataHandler(
+        NodeRuntime runtime,
+        ListenerViews views,
+        Authorizer authorizer,
+        TopicAutoCreator autoCreator,
+        BiPredicate<ClusterImage, String> autoCreate,
+        Executor background)
+        implements ChargingHandler<MetadataRequestData, MetadataResponseData> {
     private static final short FIRST_VERSION_WITH_IDS = 12;
     private static final short FIRST_VERSION_WITH_OPERATIONS = 8;
     private static final short LAST_VERSION_WITH_CLUSTER_OPERATIONS = 10;
@@ -56,33 +66,6 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
     private static final int SMALL_PARTITIONS = 20_000;
     /** The time that a response waits for auto-creation before it reports the topics as unknown. */
     private static final long CREATE_WAIT_MS = 5_000;
-
-    private final NodeRuntime runtime;
-    private final ListenerViews views;
-    private final Authorizer authorizer;
-    private final TopicAutoCreator autoCreator;
-    private final BiPredicate<ClusterImage, String> autoCreate;
-    private final Executor background;
-
-    /**
-     * @param autoCreator creates missing topics
-     * @param autoCreate tests {@code auto.create.topics.enable} for a name, as set by a prefix rule or this broker
-     * @param background serves requests that are too large for an event loop
-     */
-    public MetadataHandler(
-            NodeRuntime runtime,
-            ListenerViews views,
-            Authorizer authorizer,
-            TopicAutoCreator autoCreator,
-            BiPredicate<ClusterImage, String> autoCreate,
-            Executor background) {
-        this.runtime = runtime;
-        this.views = views;
-        this.authorizer = authorizer;
-        this.autoCreator = autoCreator;
-        this.autoCreate = autoCreate;
-        this.background = background;
-    }
 
     @Override
     public Executor executorFor(short version, MetadataRequestData request) {
@@ -244,7 +227,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
             if (image.topic(name).isEmpty()
                     && autoCreate.test(image, name)
                     && mayDescribe(caller, name)
-                    && mayCreate(caller, name)) {
+                    && authorizer.allowsCreation(caller, name)) {
                 missing.add(name);
             }
         }
@@ -274,7 +257,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
                         .add(describe(caller, wantsOperations(version, request), topics, topic.get(), maxPartitions));
             } else if (request.allowAutoTopicCreation()
                     && autoCreate.test(view.image(), name)
-                    && !mayCreate(caller, name)) {
+                    && !authorizer.allowsCreation(caller, name)) {
                 response.topics().add(noTopic(Errors.TOPIC_AUTHORIZATION_FAILED, name));
             } else {
                 Errors error = Topic.isValid(name)
@@ -325,10 +308,7 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
         if (version >= FIRST_VERSION_WITH_OPERATIONS
                 && version <= LAST_VERSION_WITH_CLUSTER_OPERATIONS
                 && request.includeClusterAuthorizedOperations()) {
-            response.setClusterAuthorizedOperations(
-                    authorizer.quietly().allowsOnCluster(caller, AclOperation.DESCRIBE)
-                            ? authorizer.allowedOperations(caller, ResourceType.CLUSTER, Authorizer.CLUSTER)
-                            : 0);
+            response.setClusterAuthorizedOperations(DescribeClusterHandler.clusterOperations(authorizer, caller));
         }
         return response;
     }
@@ -360,10 +340,5 @@ public final class MetadataHandler implements ChargingHandler<MetadataRequestDat
 
     private boolean mayDescribe(Caller caller, String name) {
         return authorizer.allowsOnTopic(caller, AclOperation.DESCRIBE, name);
-    }
-
-    private boolean mayCreate(Caller caller, String name) {
-        return authorizer.quietly().allowsOnCluster(caller, AclOperation.CREATE)
-                || authorizer.allowsOnTopic(caller, AclOperation.CREATE, name);
     }
 }

@@ -24,22 +24,13 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Rejects internal topics, which would lose committed offsets, and compact-only topics, which must keep the last
  * record of each key. Thread-safe.
+ *
+ * @param settings returns the effective settings of a topic
  */
-public final class DeleteRecordsHandler
+public record DeleteRecordsHandler(
+        NodeRuntime runtime, PartitionLookup lookup, BiFunction<ClusterImage, TopicImage, TopicSettings> settings)
         implements RespondingHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
     private static final long HIGH_WATERMARK = -1;
-
-    private final NodeRuntime runtime;
-    private final PartitionLookup lookup;
-    private final BiFunction<ClusterImage, TopicImage, TopicSettings> settings;
-
-    /** @param settings returns the effective settings of a topic */
-    public DeleteRecordsHandler(
-            NodeRuntime runtime, PartitionLookup lookup, BiFunction<ClusterImage, TopicImage, TopicSettings> settings) {
-        this.runtime = runtime;
-        this.lookup = lookup;
-        this.settings = settings;
-    }
 
     private record Outcome(Errors error, long lowWatermark) {
         static Outcome failed(Errors error) {
@@ -78,7 +69,7 @@ public final class DeleteRecordsHandler
     }
 
     private Errors validate(PartitionLookup.RequestedPartition<Long> partition) {
-        ClusterImage image = lookup.image();
+        ClusterImage image = lookup.metadata().image();
         TopicImage topic = image.topic(partition.topicId()).orElse(null);
         if (topic == null) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;

@@ -2,6 +2,7 @@ package io.braid.broker.offset;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.topic.Rejections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,35 +10,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /**
  * Handles DescribeProducers (KIP-664): returns the idempotent producers of partitions, from any replica. The shard's
  * thread only takes a snapshot, and a reader thread scans it. Thread-safe.
  */
-public final class DescribeProducersHandler
+public record DescribeProducersHandler(PartitionLookup lookup)
         implements RespondingHandler<DescribeProducersRequestData, DescribeProducersResponseData> {
     private static final int NO_EPOCH = -1;
-
-    private final PartitionLookup lookup;
-
-    public DescribeProducersHandler(PartitionLookup lookup) {
-        this.lookup = lookup;
-    }
 
     @Override
     public CompletableFuture<DescribeProducersResponseData> respond(
             Caller caller, short version, DescribeProducersRequestData request) {
         List<PartitionLookup.RequestedPartition<String>> requested = new ArrayList<>();
         request.topics().forEach(topic -> {
-            String invalid = nameError(topic.name());
+            String invalid =
+                    Rejections.invalidName(topic.name()).map(ApiError::message).orElse("");
             topic.partitionIndexes()
                     .forEach(p -> requested.add(
                             new PartitionLookup.RequestedPartition<>(topic.name(), p, NO_EPOCH, invalid)));
@@ -56,16 +51,6 @@ public final class DescribeProducersHandler
                 () -> response.completeAsync(
                         () -> response(request, new ProducerDescriptions(requested, producers)), INLINE));
         return response;
-    }
-
-    /** Returns why a topic name is invalid, or "" if it is valid. */
-    private static String nameError(String topic) {
-        try {
-            Topic.validate(topic);
-            return "";
-        } catch (InvalidTopicException e) {
-            return e.getMessage();
-        }
     }
 
     /** @param partitions called for each partition in the order of the request */

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Handles ListOffsets (versions 1 to 11): earliest, latest, by timestamp, and maximum timestamp (KIP-734). Also supports
  * the tiered storage variants (KIP-405, KIP-1005, KIP-1023). Thread-safe.
  */
-public final class ListOffsetsHandler implements ApiHandler {
+public record ListOffsetsHandler(PartitionLookup lookup) implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
 
     private static final long LATEST = -1;
@@ -50,12 +50,6 @@ public final class ListOffsetsHandler implements ApiHandler {
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
 
     private record OffsetQuery(long timestamp, Optional<ViewQuery> query, boolean copiedEnd, boolean streamState) {}
-
-    private final PartitionLookup lookup;
-
-    public ListOffsetsHandler(PartitionLookup lookup) {
-        this.lookup = lookup;
-    }
 
     @Override
     public void handle(RequestContext ctx) {
@@ -84,7 +78,7 @@ public final class ListOffsetsHandler implements ApiHandler {
             ctx.reply(response(requested, found));
         });
         long waitMs = request.timeoutMs() > 0 ? Math.min(request.timeoutMs(), STORE_WAIT_MS) : STORE_WAIT_MS;
-        if (!found.contains(null) || !lookup.remoteScans().tryRun(waitMs, repeat)) {
+        if (!found.contains(null) || !lookup.shards().remoteScans().tryRun(waitMs, repeat)) {
             ctx.reply(response(requested, found));
         }
     }

@@ -21,20 +21,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Handles OffsetForLeaderEpoch (versions 2 to 4): returns the end offset of a leader epoch, so that clients can detect
  * log truncation (KIP-101, KIP-320). Thread-safe.
+ *
+ * @param confirmLeader returns whether the followers of a shard confirm that this broker still leads it
  */
-public final class OffsetForLeaderEpochHandler implements ApiHandler {
+public record OffsetForLeaderEpochHandler(PartitionLookup lookup, IntFunction<CompletableFuture<Boolean>> confirmLeader)
+        implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetForLeaderEpochHandler.class);
     private static final EpochEnd UNKNOWN = new EpochEnd(-1, -1);
-
-    private final PartitionLookup lookup;
-
-    private final IntFunction<CompletableFuture<Boolean>> confirmLeader;
-
-    /** @param confirmLeader returns whether the followers of a shard confirm that this broker still leads it */
-    public OffsetForLeaderEpochHandler(PartitionLookup lookup, IntFunction<CompletableFuture<Boolean>> confirmLeader) {
-        this.confirmLeader = confirmLeader;
-        this.lookup = lookup;
-    }
 
     @Override
     public void handle(RequestContext ctx) {

@@ -12,7 +12,6 @@ import io.braid.broker.shard.Shards;
 import io.braid.broker.view.LeaderSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import io.braid.log.remote.RemoteScans;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -27,34 +26,10 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Resolves partitions by topic name, snapshots their state on their shards' threads, and continues on a reader thread,
  * which may block on disk I/O. Thread-safe.
+ *
+ * @param readers the threads that may read from the disk
  */
-public final class PartitionLookup {
-    private final Shards shards;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final Executor readers;
-    private final LeaderSnapshots leader;
-
-    public PartitionLookup(Shards shards, MetadataSource metadata, Authorizer authorizer, Executor readers) {
-        this.shards = shards;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.readers = readers;
-        this.leader = new LeaderSnapshots(shards, metadata::image);
-    }
-
-    RemoteScans remoteScans() {
-        return shards.remoteScans();
-    }
-
-    Shards shards() {
-        return shards;
-    }
-
-    ClusterImage image() {
-        return metadata.image();
-    }
-
+public record PartitionLookup(Shards shards, MetadataSource metadata, Authorizer authorizer, Executor readers) {
     /** One partition of a request. Owned by the request and filled in by the lookup. */
     static final class RequestedPartition<T> extends ResolvedPartition {
         final String topic;
@@ -108,6 +83,7 @@ public final class PartitionLookup {
 
     private <T> void captureAsLeader(Shards.Snapshots snapshots, RequestedPartition<T> a, ColdPartitions cold) {
         a.archivedLsn = a.found.isView() ? -1 : snapshots.archivedLsn();
+        LeaderSnapshots leader = new LeaderSnapshots(shards, metadata::image);
         leader.take(snapshots, a.found, a, a.currentLeaderEpoch, cold, now -> a.snapshot = now);
     }
 
@@ -179,10 +155,5 @@ public final class PartitionLookup {
         if (a.error == Errors.NONE) {
             a.error = a.snapshot == null ? Errors.NOT_LEADER_OR_FOLLOWER : a.snapshot.error();
         }
-    }
-
-    /** Returns the threads that may read from the disk. */
-    Executor readers() {
-        return readers;
     }
 }

@@ -28,19 +28,9 @@ import org.apache.kafka.common.protocol.Errors;
  * regardless of the coordinator's state ({@code kafka-transactions abort}). The coordinator itself does not use this
  * API; it ends transactions per shard. Thread-safe.
  */
-public final class WriteTxnMarkersHandler
+public record WriteTxnMarkersHandler(TransactionalShards shards, MetadataSource metadata, Authorizer authorizer)
         implements RespondingHandler<WriteTxnMarkersRequestData, WriteTxnMarkersResponseData> {
     private static final int TIMEOUT_S = 30;
-
-    private final TransactionalShards shards;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-
-    public WriteTxnMarkersHandler(TransactionalShards shards, MetadataSource metadata, Authorizer authorizer) {
-        this.shards = shards;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<WriteTxnMarkersResponseData> respond(

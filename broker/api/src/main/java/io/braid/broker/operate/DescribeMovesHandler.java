@@ -26,34 +26,21 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Handles DescribeMoves. Queries the leaders of both copies for the progress of a move. */
-public final class DescribeMovesHandler implements RespondingHandler<DescribeMovesRequest, DescribeMovesResponse> {
+/**
+ * Handles DescribeMoves. Queries the leaders of both copies for the progress of a move.
+ *
+ * @param leaders sends a request to the leader of its shard
+ */
+public record DescribeMovesHandler(
+        MetadataSource metadata,
+        Authorizer authorizer,
+        Function<MoveRequest, CompletableFuture<MoveResponse>> leaders,
+        Executor executor)
+        implements RespondingHandler<DescribeMovesRequest, DescribeMovesResponse> {
     /** The maximum number of moves in a response. */
     public static final int MAX_MOVES = 200;
 
     private static final long QUERY_TIMEOUT_MS = 2_000;
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final Function<MoveRequest, CompletableFuture<MoveResponse>> leaders;
-    private final Executor background;
-
-    /** @param leaders sends a request to the leader of its shard */
-    public DescribeMovesHandler(
-            MetadataSource metadata,
-            Authorizer authorizer,
-            Function<MoveRequest, CompletableFuture<MoveResponse>> leaders,
-            Executor background) {
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.leaders = leaders;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, DescribeMovesRequest request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<DescribeMovesResponse> respond(

@@ -23,33 +23,14 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles DescribeShards, which returns this broker's metadata image without topics. On request, it also lists topic
  * names by pool.
+ *
+ * @param gateways the listeners whose clients can reach only this broker
  */
-public final class DescribeShardsHandler implements RespondingHandler<DescribeShardsRequest, DescribeShardsResponse> {
+public record DescribeShardsHandler(
+        MetadataSource metadata, Authorizer authorizer, Set<String> gateways, Executor executor)
+        implements RespondingHandler<DescribeShardsRequest, DescribeShardsResponse> {
     /** The maximum number of topic names returned per pool. */
     public static final int MAX_NAMES = 20;
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final Set<String> gateways;
-    private final Executor background;
-
-    /**
-     * Creates the handler.
-     *
-     * @param gateways the listeners whose clients can reach only this broker
-     */
-    public DescribeShardsHandler(
-            MetadataSource metadata, Authorizer authorizer, Set<String> gateways, Executor background) {
-        this.gateways = gateways;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, DescribeShardsRequest request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<DescribeShardsResponse> respond(

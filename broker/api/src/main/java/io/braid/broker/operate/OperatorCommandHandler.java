@@ -21,7 +21,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles SubmitCommand from an operator by forwarding it to the controllers under a request id of this broker. Only
  * commands for placement are accepted, because Kafka has APIs for everything else.
  */
-public final class OperatorCommandHandler implements RespondingHandler<SubmitCommandRequest, SubmitCommandResponse> {
+public record OperatorCommandHandler(MetadataSource metadata, PoolPolicy policy)
+        implements RespondingHandler<SubmitCommandRequest, SubmitCommandResponse> {
     private static final Set<Class<? extends Command>> ACCEPTED = Set.of(
             Command.MoveShards.class,
             Command.MovePartitions.class,
@@ -29,14 +30,6 @@ public final class OperatorCommandHandler implements RespondingHandler<SubmitCom
             Command.AlterPool.class,
             Command.ElectLeaders.class,
             Command.UnregisterBroker.class);
-
-    private final MetadataSource metadata;
-    private final PoolPolicy policy;
-
-    public OperatorCommandHandler(MetadataSource metadata, PoolPolicy policy) {
-        this.policy = policy;
-        this.metadata = metadata;
-    }
 
     @Override
     public CompletableFuture<SubmitCommandResponse> respond(

@@ -19,31 +19,17 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles RestartCheck by running {@link io.braid.broker.operator.RestartCheck} on the state of this broker and the
  * active controller.
+ *
+ * @param minInSync returns min.insync.replicas of a topic
+ * @param quorum queries the active controller
+ * @param background runs the scan of all topics
  */
-public final class RestartCheckHandler implements RespondingHandler<RestartCheckRequest, RestartCheckResponse> {
-    private final MetadataSource metadata;
-    private final ToIntBiFunction<ClusterImage, TopicImage> minInSync;
-    private final Supplier<CompletableFuture<QuorumInfo>> quorum;
-    private final Executor background;
-
-    /**
-     * Creates the handler.
-     *
-     * @param minInSync returns min.insync.replicas of a topic
-     * @param quorum queries the active controller
-     * @param background runs the scan of all topics
-     */
-    public RestartCheckHandler(
-            MetadataSource metadata,
-            ToIntBiFunction<ClusterImage, TopicImage> minInSync,
-            Supplier<CompletableFuture<QuorumInfo>> quorum,
-            Executor background) {
-        this.metadata = metadata;
-        this.minInSync = minInSync;
-        this.quorum = quorum;
-        this.background = background;
-    }
-
+public record RestartCheckHandler(
+        MetadataSource metadata,
+        ToIntBiFunction<ClusterImage, TopicImage> minInSync,
+        Supplier<CompletableFuture<QuorumInfo>> quorum,
+        Executor background)
+        implements RespondingHandler<RestartCheckRequest, RestartCheckResponse> {
     @Override
     public CompletableFuture<RestartCheckResponse> respond(Caller caller, short version, RestartCheckRequest request) {
         return quorum.get()

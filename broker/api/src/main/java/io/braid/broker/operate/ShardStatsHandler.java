@@ -10,21 +10,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Handles ShardStats, which returns the status of this broker's replicas. */
-public final class ShardStatsHandler implements RespondingHandler<ShardStatsRequest, ShardStatsResponse> {
-    private final int brokerId;
-    private final Supplier<CompletableFuture<List<ShardStatus>>> shards;
-
-    /**
-     * Creates the handler.
-     *
-     * @param shards queries each shard on its own thread
-     */
-    public ShardStatsHandler(int brokerId, Supplier<CompletableFuture<List<ShardStatus>>> shards) {
-        this.brokerId = brokerId;
-        this.shards = shards;
-    }
-
+/**
+ * Handles ShardStats, which returns the status of this broker's replicas.
+ *
+ * @param shards queries each shard on its own thread
+ */
+public record ShardStatsHandler(int brokerId, Supplier<CompletableFuture<List<ShardStatus>>> shards)
+        implements RespondingHandler<ShardStatsRequest, ShardStatsResponse> {
     @Override
     public CompletableFuture<ShardStatsResponse> respond(Caller caller, short version, ShardStatsRequest request) {
         return shards.get().thenApply(all -> new ShardStatsResponse(brokerId, all));

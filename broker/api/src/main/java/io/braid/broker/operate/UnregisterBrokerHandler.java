@@ -13,14 +13,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles UnregisterBroker (KIP-631). Unlike Kafka, it rejects the request while the broker is running or holds
  * replicas.
  */
-public final class UnregisterBrokerHandler
+public record UnregisterBrokerHandler(MetadataSource metadata)
         implements RespondingHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
-    private final MetadataSource metadata;
-
-    public UnregisterBrokerHandler(MetadataSource metadata) {
-        this.metadata = metadata;
-    }
-
     @Override
     public CompletableFuture<UnregisterBrokerResponseData> respond(
             Caller caller, short version, UnregisterBrokerRequestData request) {

@@ -27,16 +27,10 @@ import org.apache.kafka.common.protocol.Errors;
  * entire request, so per-feature results are returned only on success. See {@link MetadataFeature} for the names of the
  * first feature.
  */
-public final class UpdateFeaturesHandler
+public record UpdateFeaturesHandler(MetadataSource metadata)
         implements RespondingHandler<UpdateFeaturesRequestData, UpdateFeaturesResponseData> {
     /** From this version on, the response has no per-feature results. */
     private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
-
-    private final MetadataSource metadata;
-
-    public UpdateFeaturesHandler(MetadataSource metadata) {
-        this.metadata = metadata;
-    }
 
     @Override
     public CompletableFuture<UpdateFeaturesResponseData> respond(

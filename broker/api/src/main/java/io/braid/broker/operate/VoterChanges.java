@@ -9,9 +9,9 @@ import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.ClusterImage;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterRequestData.Listener;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
@@ -20,6 +20,7 @@ import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UnregisterControllerResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -38,20 +39,25 @@ public record VoterChanges(
     private static final int MAX_HOST_LENGTH = 255;
 
     public void addTo(HandlerTable.Builder table) {
-        table.kafka(ApiKeys.ADD_RAFT_VOTER, new Add(this))
-                .kafka(ApiKeys.REMOVE_RAFT_VOTER, new Remove(this))
+        table.kafka(ApiKeys.ADD_RAFT_VOTER, new Change<>(this::add, VoterChanges::added))
+                .kafka(ApiKeys.REMOVE_RAFT_VOTER, new Change<>(this::remove, VoterChanges::removed))
                 .kafka(ApiKeys.UNREGISTER_CONTROLLER, new Unregister(metadata));
     }
 
     /** @param clusterId the cluster that the client expects, or null */
-    private Optional<ApiError> rejection(String clusterId) {
+    private CompletableFuture<ApiError> inCluster(String clusterId, Supplier<CompletableFuture<ApiError>> change) {
         String actual = metadata.image().clusterId();
         return clusterId == null || clusterId.equals(actual)
-                ? Optional.empty()
-                : Optional.of(new ApiError(Errors.INCONSISTENT_CLUSTER_ID, "the id of this cluster is " + actual));
+                ? change.get()
+                : CompletableFuture.completedFuture(
+                        new ApiError(Errors.INCONSISTENT_CLUSTER_ID, "the id of this cluster is " + actual));
     }
 
     private CompletableFuture<ApiError> add(AddRaftVoterRequestData request) {
+        return inCluster(request.clusterId(), () -> addVoter(request));
+    }
+
+    private CompletableFuture<ApiError> addVoter(AddRaftVoterRequestData request) {
         QuorumVoter voter;
         try {
             voter = voter(request);
@@ -75,8 +81,13 @@ public record VoterChanges(
                 + (raft == null ? "" : ":" + raft.port()));
     }
 
-    private CompletableFuture<ApiError> remove(int nodeId) {
-        return nodeId < 0 ? invalid("the node id must not be negative") : send(AlterQuorumRequest.remove(nodeId));
+    private CompletableFuture<ApiError> remove(RemoveRaftVoterRequestData request) {
+        int nodeId = request.voterId();
+        return inCluster(
+                request.clusterId(),
+                () -> nodeId < 0
+                        ? invalid("the node id must not be negative")
+                        : send(AlterQuorumRequest.remove(nodeId)));
     }
 
     private static CompletableFuture<ApiError> invalid(String message) {
@@ -139,49 +150,28 @@ public record VoterChanges(
         }
     }
 
-    private record Add(VoterChanges changes)
-            implements RespondingHandler<AddRaftVoterRequestData, AddRaftVoterResponseData> {
-        @Override
-        public CompletableFuture<AddRaftVoterResponseData> respond(
-                Caller caller, short version, AddRaftVoterRequestData request) {
-            return changes.rejection(request.clusterId())
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> changes.add(request))
-                    .thenApply(Add::response);
-        }
-
-        @Override
-        public AddRaftVoterResponseData failure(short version, AddRaftVoterRequestData request, Errors error) {
-            return response(new ApiError(error));
-        }
-
-        private static AddRaftVoterResponseData response(ApiError error) {
-            return new AddRaftVoterResponseData()
-                    .setErrorCode(error.error().code())
-                    .setErrorMessage(error.message());
-        }
+    private static AddRaftVoterResponseData added(ApiError error) {
+        return new AddRaftVoterResponseData().setErrorCode(error.error().code()).setErrorMessage(error.message());
     }
 
-    private record Remove(VoterChanges changes)
-            implements RespondingHandler<RemoveRaftVoterRequestData, RemoveRaftVoterResponseData> {
+    private static RemoveRaftVoterResponseData removed(ApiError error) {
+        return new RemoveRaftVoterResponseData()
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
+    }
+
+    /** Handles a request whose response has only an error. */
+    private record Change<Q extends ApiMessage, R extends ApiMessage>(
+            Function<Q, CompletableFuture<ApiError>> change, Function<ApiError, R> response)
+            implements RespondingHandler<Q, R> {
         @Override
-        public CompletableFuture<RemoveRaftVoterResponseData> respond(
-                Caller caller, short version, RemoveRaftVoterRequestData request) {
-            return changes.rejection(request.clusterId())
-                    .map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> changes.remove(request.voterId()))
-                    .thenApply(Remove::response);
+        public CompletableFuture<R> respond(Caller caller, short version, Q request) {
+            return change.apply(request).thenApply(response);
         }
 
         @Override
-        public RemoveRaftVoterResponseData failure(short version, RemoveRaftVoterRequestData request, Errors error) {
-            return response(new ApiError(error));
-        }
-
-        private static RemoveRaftVoterResponseData response(ApiError error) {
-            return new RemoveRaftVoterResponseData()
-                    .setErrorCode(error.error().code())
-                    .setErrorMessage(error.message());
+        public R failure(short version, Q request, Errors error) {
+            return response.apply(new ApiError(error));
         }
     }
 }

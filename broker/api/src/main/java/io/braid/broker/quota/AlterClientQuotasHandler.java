@@ -1,10 +1,10 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.CommandBatch;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.controller.Command;
-import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
 import io.braid.controller.MetadataVersion;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
@@ -28,49 +29,22 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles AlterClientQuotas (KIP-546), which sets and removes quotas. The changes to one entity are atomic. */
-public final class AlterClientQuotasHandler
+public record AlterClientQuotasHandler(MetadataSource metadata)
         implements RespondingHandler<AlterClientQuotasRequestData, AlterClientQuotasResponseData> {
-    private final MetadataSource metadata;
-
-    public AlterClientQuotasHandler(MetadataSource metadata) {
-        this.metadata = metadata;
-    }
-
     @Override
     public CompletableFuture<AlterClientQuotasResponseData> respond(
             Caller caller, short version, AlterClientQuotasRequestData request) {
-        AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
-        List<ConfigChange> changes = new ArrayList<>();
-        List<AlterClientQuotasResponseData.EntryData> submitted = new ArrayList<>();
+        CommandBatch<ConfigChange> batch = new CommandBatch<>();
         for (EntryData entry : request.entries()) {
-            AlterClientQuotasResponseData.EntryData result = result(entry, ApiError.NONE);
-            response.entries().add(result);
             String problem = validate(entry, metadata.image().metadataVersion());
             if (problem.isEmpty()) {
-                changes.add(change(entry));
-                submitted.add(result);
+                batch.add(change(entry));
             } else {
-                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(problem);
+                batch.addResult(new ApiError(Errors.INVALID_REQUEST, problem));
             }
         }
-        if (changes.isEmpty()) {
-            return CompletableFuture.completedFuture(response);
-        }
-        return metadata.submit(new Command.AlterConfigs(changes, request.validateOnly()))
-                .thenApply(done -> {
-                    for (int i = 0; i < submitted.size(); i++) {
-                        CommandResult.Item item = done.ok() ? done.items().get(i) : null;
-                        Errors error = item == null ? done.error() : item.error();
-                        String message = item == null ? done.message() : item.message();
-                        if (error != Errors.NONE) {
-                            submitted
-                                    .get(i)
-                                    .setErrorCode(error.code())
-                                    .setErrorMessage(message.isEmpty() ? error.message() : message);
-                        }
-                    }
-                    return response;
-                });
+        return batch.submit(changes -> metadata.submit(new Command.AlterConfigs(changes, request.validateOnly())))
+                .thenApply(errors -> response(request, errors::get));
     }
 
     /** Converts a valid entry to the form in which the metadata stores quotas. */
@@ -144,21 +118,25 @@ public final class AlterClientQuotasHandler
         return "";
     }
 
-    private static AlterClientQuotasResponseData.EntryData result(EntryData entry, ApiError error) {
-        AlterClientQuotasResponseData.EntryData result = new AlterClientQuotasResponseData.EntryData()
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.message());
-        entry.entity().forEach(part -> result.entity()
-                .add(new AlterClientQuotasResponseData.EntityData()
-                        .setEntityType(part.entityType())
-                        .setEntityName(part.entityName())));
-        return result;
+    private static AlterClientQuotasResponseData response(
+            AlterClientQuotasRequestData request, IntFunction<ApiError> results) {
+        AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
+        for (EntryData entry : request.entries()) {
+            ApiError error = results.apply(response.entries().size());
+            AlterClientQuotasResponseData.EntryData result = new AlterClientQuotasResponseData.EntryData()
+                    .setErrorCode(error.error().code())
+                    .setErrorMessage(error.message());
+            entry.entity().forEach(part -> result.entity()
+                    .add(new AlterClientQuotasResponseData.EntityData()
+                            .setEntityType(part.entityType())
+                            .setEntityName(part.entityName())));
+            response.entries().add(result);
+        }
+        return response;
     }
 
     @Override
     public AlterClientQuotasResponseData failure(short version, AlterClientQuotasRequestData request, Errors error) {
-        AlterClientQuotasResponseData response = new AlterClientQuotasResponseData();
-        request.entries().forEach(entry -> response.entries().add(result(entry, new ApiError(error, error.message()))));
-        return response;
+        return response(request, index -> new ApiError(error, error.message()));
     }
 }

@@ -18,16 +18,10 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles DescribeClientQuotas (KIP-546): returns the quotas that match a filter. */
-public final class DescribeClientQuotasHandler
+public record DescribeClientQuotasHandler(MetadataSource metadata)
         implements RespondingHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
     static final Set<String> TYPES =
             Set.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP, QuotaEntity.TOPIC_PREFIX);
-
-    private final MetadataSource metadata;
-
-    public DescribeClientQuotasHandler(MetadataSource metadata) {
-        this.metadata = metadata;
-    }
 
     @Override
     public CompletableFuture<DescribeClientQuotasResponseData> respond(
@@ -42,10 +36,8 @@ public final class DescribeClientQuotasHandler
             });
         } catch (InvalidRequestException | UnsupportedVersionException e) {
             ApiError error = ApiError.fromThrowable(e);
-            return CompletableFuture.completedFuture(new DescribeClientQuotasResponseData()
-                    .setErrorCode(error.error().code())
-                    .setErrorMessage(error.message())
-                    .setEntries(null));
+            return CompletableFuture.completedFuture(
+                    failure(version, request, error.error()).setErrorMessage(error.message()));
         }
         return CompletableFuture.completedFuture(response);
     }

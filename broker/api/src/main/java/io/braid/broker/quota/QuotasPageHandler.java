@@ -20,23 +20,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Handles DescribeClientQuotasPage, which is DescribeClientQuotas with pagination. IP entities come first. */
-public final class QuotasPageHandler implements RespondingHandler<ListPageRequest, ListPageResponse> {
+public record QuotasPageHandler(MetadataSource metadata, Executor executor)
+        implements RespondingHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 
-    private final MetadataSource metadata;
-    private final Executor background;
-
-    public QuotasPageHandler(MetadataSource metadata, Executor background) {
-        this.metadata = metadata;
-        this.background = background;
-    }
-
     private record Quotas(QuotaEntity entity, Configs values) {}
-
-    @Override
-    public Executor executorFor(short version, ListPageRequest request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {

@@ -20,13 +20,8 @@ import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListMatches, which requires the same permission as a scan of the pattern. */
-public final class ListMatchesHandler implements RespondingHandler<ListMatchesRequest, ListMatchesResponse> {
-    private final ScanService service;
-
-    public ListMatchesHandler(ScanService service) {
-        this.service = service;
-    }
-
+public record ListMatchesHandler(ScanService service)
+        implements RespondingHandler<ListMatchesRequest, ListMatchesResponse> {
     @Override
     public Executor executorFor(short version, ListMatchesRequest request) {
         return service.readers();

@@ -29,16 +29,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles LocateOffsets. It examines one shard at a time, so a request holds one snapshot and one reader thread. */
-public final class LocateOffsetsHandler implements RespondingHandler<LocateOffsetsRequest, LocateOffsetsResponse> {
+public record LocateOffsetsHandler(ScanService service)
+        implements RespondingHandler<LocateOffsetsRequest, LocateOffsetsResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(LocateOffsetsHandler.class);
 
     private record Captured(CommittedLog log, RangeSnapshot partitions) {}
-
-    private final ScanService service;
-
-    public LocateOffsetsHandler(ScanService service) {
-        this.service = service;
-    }
 
     @Override
     public Executor executorFor(short version, LocateOffsetsRequest request) {

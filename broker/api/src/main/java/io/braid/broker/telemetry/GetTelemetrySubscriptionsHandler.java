@@ -14,21 +14,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** Handles GetTelemetrySubscriptions, which assigns a client its instance id. The broker stores nothing about the client. */
-final class GetTelemetrySubscriptionsHandler
+record GetTelemetrySubscriptionsHandler(NodeRuntime runtime, Subscriptions subscriptions, int maxBytes)
         implements RespondingHandler<GetTelemetrySubscriptionsRequestData, GetTelemetrySubscriptionsResponseData> {
     /** In order of preference. */
     static final List<Byte> CODECS = List.of(
             CompressionType.ZSTD.id, CompressionType.LZ4.id, CompressionType.GZIP.id, CompressionType.SNAPPY.id);
-
-    private final NodeRuntime runtime;
-    private final Subscriptions subscriptions;
-    private final int maxBytes;
-
-    GetTelemetrySubscriptionsHandler(NodeRuntime runtime, Subscriptions subscriptions, int maxBytes) {
-        this.runtime = runtime;
-        this.subscriptions = subscriptions;
-        this.maxBytes = maxBytes;
-    }
 
     @Override
     public CompletableFuture<GetTelemetrySubscriptionsResponseData> respondTo(

@@ -1,5 +1,7 @@
 package io.braid.broker.topic;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.CommandItems;
@@ -33,23 +35,12 @@ import org.apache.kafka.common.requests.ApiError;
  * Handles AlterPartitionReassignments by moving each partition to a shard with the requested replicas. Responds once this
  * broker's metadata image has the moves.
  */
-public final class AlterPartitionReassignmentsHandler
+public record AlterPartitionReassignmentsHandler(MetadataSource metadata, PoolPolicy policy, Executor background)
         implements ChargingHandler<AlterPartitionReassignmentsRequestData, AlterPartitionReassignmentsResponseData> {
-
     /** The estimated heap usage of a step and its error message. */
     private static final int STEP_BYTES = 300;
 
     private record Pending(MoveStep step, ReassignablePartitionResponse result) {}
-
-    private final MetadataSource metadata;
-    private final PoolPolicy policy;
-    private final Executor background;
-
-    public AlterPartitionReassignmentsHandler(MetadataSource metadata, PoolPolicy policy, Executor background) {
-        this.metadata = metadata;
-        this.policy = policy;
-        this.background = background;
-    }
 
     @Override
     public CompletableFuture<AlterPartitionReassignmentsResponseData> respond(
@@ -157,10 +148,6 @@ public final class AlterPartitionReassignmentsHandler
                 : error(
                         Errors.INVALID_REPLICA_ASSIGNMENT,
                         "The partition belongs to shard " + shard.id() + ". " + ReplicaAssignments.PLACED_BY_SHARD);
-    }
-
-    private static Optional<ApiError> error(Errors error, String message) {
-        return Optional.of(new ApiError(error, message));
     }
 
     private static void complete(ReassignablePartitionResponse result, ApiError outcome) {

@@ -1,5 +1,7 @@
 package io.braid.broker.topic;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.CommandItems;
@@ -13,7 +15,6 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,40 +31,20 @@ import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartit
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Handles CreatePartitions. Responds once this broker's metadata image has the new partitions. */
-public final class CreatePartitionsHandler
+/**
+ * Handles CreatePartitions. Responds once this broker's metadata image has the new partitions.
+ *
+ * @param maxPartitions {@code max.topic.partitions}, the limit per topic
+ * @param background builds the responses
+ */
+public record CreatePartitionsHandler(
+        MetadataSource metadata, Authorizer authorizer, int maxPartitions, PoolPolicy policy, Executor background)
         implements RespondingHandler<CreatePartitionsRequestData, CreatePartitionsResponseData> {
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final int maxPartitions;
-    private final PoolPolicy policy;
-    private final Executor background;
-
-    /**
-     * @param maxPartitions {@code max.topic.partitions}, the limit per topic
-     * @param background builds the responses
-     */
-    public CreatePartitionsHandler(
-            MetadataSource metadata, Authorizer authorizer, int maxPartitions, PoolPolicy policy, Executor background) {
-        this.policy = policy;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.maxPartitions = maxPartitions;
-        this.background = background;
-    }
-
     @Override
     public CompletableFuture<CreatePartitionsResponseData> respond(
             Caller caller, short version, CreatePartitionsRequestData request) {
         ClusterImage image = metadata.image();
-        Set<String> seen = new HashSet<>();
-        Set<String> repeated = new HashSet<>();
-        request.topics().forEach(topic -> {
-            if (!seen.add(topic.name())) {
-                repeated.add(topic.name());
-            }
-        });
+        Set<String> repeated = Rejections.repeated(request.topics().stream().map(CreatePartitionsTopic::name));
         Map<String, ApiError> rejected = new LinkedHashMap<>();
         List<Command.NewPartitions> valid = new ArrayList<>();
         for (CreatePartitionsTopic topic : request.topics()) {
@@ -105,11 +86,10 @@ public final class CreatePartitionsHandler
         if (!authorizer.allowsOnTopic(caller, AclOperation.ALTER, topic.name())) {
             return error(Errors.TOPIC_AUTHORIZATION_FAILED, null);
         }
-        if (topic.count() > maxPartitions) {
-            return error(
-                    Errors.INVALID_PARTITIONS,
-                    "A topic may have at most " + maxPartitions + " partitions (max.topic.partitions).");
-        }
+        return Rejections.tooManyPartitions(topic.count(), maxPartitions).or(() -> invalidGrowth(image, topic));
+    }
+
+    private static Optional<ApiError> invalidGrowth(ClusterImage image, CreatePartitionsTopic topic) {
         Optional<TopicImage> existing = image.topic(topic.name());
         if (existing.isEmpty()) {
             return Optional.empty(); // this image may be stale, so the quorum decides
@@ -172,9 +152,5 @@ public final class CreatePartitionsHandler
                 .setName(name)
                 .setErrorCode(error.error().code())
                 .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null);
-    }
-
-    private static Optional<ApiError> error(Errors error, String message) {
-        return Optional.of(new ApiError(error, message));
     }
 }

@@ -9,7 +9,6 @@ import io.braid.broker.handler.CommandItems;
 import io.braid.broker.handler.Deadline;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ResponseMemory;
-import io.braid.broker.schema.registry.SubjectAccess;
 import io.braid.controller.CommandResult;
 import io.braid.controller.NewTopic;
 import io.braid.image.ClusterImage;
@@ -18,7 +17,6 @@ import io.braid.image.PrefixRules;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
@@ -41,50 +38,31 @@ import org.apache.kafka.common.requests.ApiError;
  * Handles CreateTopics. Validates names, configs and assignments, and submits the valid topics to the quorum. Responds
  * once this broker's metadata image has them, with their partition count, replication factor and effective configs. An
  * invalid topic does not affect the others.
+ *
+ * @param background builds the responses, to keep that work off the thread that completes commands
  */
-public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
-
+public record CreateTopicsHandler(
+        MetadataSource metadata, Authorizer authorizer, TopicCreator creator, Executor background)
+        implements ChargingHandler<CreateTopicsRequestData, CreateTopicsResponseData> {
     private static final short FIRST_VERSION_WITH_CONFIGS = 5;
 
     /** The estimated size of a topic's configs in the response. */
     private static final int CONFIGS_BYTES = 2048;
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final TopicCreator creator;
-    private final NewTopicCheck check;
-    private final NewViewCheck views;
-    private final Executor background;
-
-    /** @param background builds the responses, to keep that work off the thread that completes commands */
-    public CreateTopicsHandler(
-            MetadataSource metadata, Authorizer authorizer, TopicCreator creator, Executor background) {
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.creator = creator;
-        this.check = new NewTopicCheck(creator.configs(), creator.defaults().maxPartitions());
-        this.views = new NewViewCheck(authorizer);
-        this.background = background;
-    }
 
     @Override
     public CompletableFuture<CreateTopicsResponseData> respond(
             Caller caller, short version, CreateTopicsRequestData request, ResponseMemory memory) {
         ClusterImage image = metadata.image();
         DynamicConfigs dynamic = creator.dynamic(image);
-        Set<String> repeated = repeatedNames(request);
+        Set<String> repeated = Rejections.repeated(request.topics().stream().map(CreatableTopic::name));
+        NewTopicCheck check = new NewTopicCheck(creator, authorizer, caller, image, dynamic);
         Map<String, ApiError> rejected = new LinkedHashMap<>();
         List<NewTopic> valid = new ArrayList<>();
         for (CreatableTopic topic : request.topics()) {
             NewTopic planned = plan(image, dynamic, topic);
-            Optional<ApiError> rejection = validate(caller, topic.name(), repeated)
-                    .or(() -> check.validate(image, dynamic, topic))
-                    .or(() -> views.validate(caller, topic))
-                    .or(() -> topic.configs().stream()
-                            .flatMap(set ->
-                                    SubjectAccess.deniedSetting(authorizer, caller, set.name(), set.value()).stream())
-                            .findFirst())
-                    .or(() -> misplaced(image, topic, planned));
+            Optional<ApiError> rejection = repeated.contains(topic.name())
+                    ? Rejections.error(Errors.INVALID_REQUEST, "Duplicate topic name.")
+                    : check.validate(topic).or(() -> misplaced(image, topic, planned));
             rejection.ifPresentOrElse(error -> rejected.put(topic.name(), error), () -> valid.add(planned));
         }
         return Deadline.within(
@@ -101,24 +79,6 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
         return response;
     }
 
-    private static Set<String> repeatedNames(CreateTopicsRequestData request) {
-        Set<String> seen = new HashSet<>();
-        return request.topics().stream()
-                .map(CreatableTopic::name)
-                .filter(name -> !seen.add(name))
-                .collect(Collectors.toSet());
-    }
-
-    private Optional<ApiError> validate(Caller caller, String name, Set<String> repeated) {
-        if (repeated.contains(name)) {
-            return Optional.of(new ApiError(Errors.INVALID_REQUEST, "Duplicate topic name."));
-        }
-        return authorizer.quietly().allowsOnCluster(caller, AclOperation.CREATE)
-                        || authorizer.allowsOnTopic(caller, AclOperation.CREATE, name)
-                ? Optional.empty()
-                : Optional.of(new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED, "Authorization failed."));
-    }
-
     /** Returns the topic to create, assuming that {@code topic} is valid. */
     private NewTopic plan(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
         int partitions = topic.numPartitions();
@@ -132,7 +92,7 @@ public final class CreateTopicsHandler implements ChargingHandler<CreateTopicsRe
                         image,
                         dynamic,
                         topic.name(),
-                        NewViewCheck.isView(topic) ? 1 : partitions == -1 ? defaults.partitionsIn(image) : partitions,
+                        NewTopicCheck.isView(topic) ? 1 : partitions == -1 ? defaults.partitionsIn(image) : partitions,
                         replicas == -1 ? defaults.replicationFactor() : replicas,
                         NewTopicCheck.overrides(topic))
                 .withAssignment(pinnedLists(image, topic));

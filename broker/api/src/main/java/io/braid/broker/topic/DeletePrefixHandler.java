@@ -24,39 +24,14 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles DeleteTopicsByPrefix. Submits one command at a time, each with a bounded number of topics, which limits the
  * work in flight on the controllers and this broker.
+ *
+ * @param enabled {@code delete.topic.enable}
+ * @param executor finds the topics
  */
-public final class DeletePrefixHandler implements RespondingHandler<DeletePrefixRequest, DeletePrefixResponse> {
+public record DeletePrefixHandler(
+        MetadataSource metadata, Authorizer authorizer, boolean enabled, LongSupplier clockNs, Executor executor)
+        implements RespondingHandler<DeletePrefixRequest, DeletePrefixResponse> {
     public static final int TOPICS_PER_COMMAND = 5_000;
-
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final boolean enabled;
-
-    private final LongSupplier clockNs;
-    private final Executor background;
-
-    /**
-     * @param enabled {@code delete.topic.enable}
-     * @param background finds the topics
-     */
-    public DeletePrefixHandler(
-            MetadataSource metadata,
-            Authorizer authorizer,
-            boolean enabled,
-            LongSupplier clockNs,
-            Executor background) {
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.enabled = enabled;
-
-        this.clockNs = clockNs;
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, DeletePrefixRequest request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<DeletePrefixResponse> respond(Caller caller, short version, DeletePrefixRequest request) {
@@ -119,7 +94,7 @@ public final class DeletePrefixHandler implements RespondingHandler<DeletePrefix
             List<TopicRef> ids =
                     some.stream().map(topic -> TopicRef.of(topic.id())).toList();
             return metadata.submit(new Command.DeleteTopics(ids))
-                    .thenComposeAsync(result -> onDeleted(some, deniedInBatch, result), background);
+                    .thenComposeAsync(result -> onDeleted(some, deniedInBatch, result), executor);
         }
 
         private boolean allows(AclOperation operation, String topic) {

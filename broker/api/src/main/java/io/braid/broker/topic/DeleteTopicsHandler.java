@@ -1,5 +1,7 @@
 package io.braid.broker.topic;
 
+import static io.braid.broker.topic.Rejections.error;
+
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.CommandItems;
@@ -32,38 +34,19 @@ import org.apache.kafka.common.requests.ApiError;
 /**
  * Handles DeleteTopics by name or, from version 6, by id. Responds once the topics have left this broker's metadata
  * image; their data is deleted later.
+ *
+ * @param enabled {@code delete.topic.enable}
+ * @param background builds the responses
  */
-public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
-
+public record DeleteTopicsHandler(
+        MetadataSource metadata, Conditional conditional, Authorizer authorizer, boolean enabled, Executor background)
+        implements RespondingHandler<DeleteTopicsRequestData, DeleteTopicsResponseData> {
     private static final short FIRST_VERSION_WITH_DISABLED_ERROR = 3;
     private static final short FIRST_VERSION_WITH_IDS = 6;
 
     /** Deletes a topic under a {@link DeletionCondition}. */
     public interface Conditional {
         CompletableFuture<CommandResult> delete(Uuid topicId, long endOffset);
-    }
-
-    private final MetadataSource metadata;
-    private final Conditional conditional;
-    private final Authorizer authorizer;
-    private final boolean enabled;
-    private final Executor background;
-
-    /**
-     * @param enabled {@code delete.topic.enable}
-     * @param background builds the responses
-     */
-    public DeleteTopicsHandler(
-            MetadataSource metadata,
-            Conditional conditional,
-            Authorizer authorizer,
-            boolean enabled,
-            Executor background) {
-        this.metadata = metadata;
-        this.conditional = conditional;
-        this.authorizer = authorizer;
-        this.enabled = enabled;
-        this.background = background;
     }
 
     @Override
@@ -196,9 +179,5 @@ public final class DeleteTopicsHandler implements RespondingHandler<DeleteTopics
                         .setTopicId(id)
                         .setErrorCode(error.error().code())
                         .setErrorMessage(error.isFailure() ? error.messageWithFallback() : null));
-    }
-
-    private static Optional<ApiError> error(Errors error, String message) {
-        return Optional.of(new ApiError(error, message));
     }
 }

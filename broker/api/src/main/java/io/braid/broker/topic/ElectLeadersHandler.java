@@ -30,24 +30,17 @@ import org.apache.kafka.common.requests.ApiError;
 /**
  * Handles ElectLeaders. A partition has the leader of its shard, so the controllers elect per shard. All partitions of
  * a shard share the outcome, including those that the request did not list.
+ *
+ * @param background serves requests for all partitions
  */
-public final class ElectLeadersHandler implements ChargingHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
-
+public record ElectLeadersHandler(MetadataSource metadata, Executor background)
+        implements ChargingHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
 
     // The estimated heap usage of a partition's result, and of an error message excluding the topic name.
     private static final int ROW_BYTES = 32;
     private static final int MESSAGE_BYTES = 96;
-
-    private final MetadataSource metadata;
-    private final Executor background;
-
-    /** @param background serves requests for all partitions */
-    public ElectLeadersHandler(MetadataSource metadata, Executor background) {
-        this.metadata = metadata;
-        this.background = background;
-    }
 
     @Override
     public CompletableFuture<ElectLeadersResponseData> respond(

@@ -23,10 +23,11 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Handles ListPartitionReassignments: lists the partitions that move alone or with their shards.
+ *
+ * @param background scans all partitions while a shard is moving
  */
-public final class ListPartitionReassignmentsHandler
+public record ListPartitionReassignmentsHandler(MetadataSource metadata, Executor background)
         implements ChargingHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
-
     /** The estimated heap usage of a partition's response entry, whose lists are shared with the metadata. */
     private static final int ROW_BYTES = 40;
     /** The same for a partition that moves alone, which has separate lists. */
@@ -34,15 +35,6 @@ public final class ListPartitionReassignmentsHandler
 
     /** The same for a topic, without the characters of its name. */
     private static final int TOPIC_BYTES = 140;
-
-    private final MetadataSource metadata;
-    private final Executor background;
-
-    /** @param background scans all partitions while a shard is moving */
-    public ListPartitionReassignmentsHandler(MetadataSource metadata, Executor background) {
-        this.metadata = metadata;
-        this.background = background;
-    }
 
     @Override
     public Executor executorFor(short version, ListPartitionReassignmentsRequestData request) {

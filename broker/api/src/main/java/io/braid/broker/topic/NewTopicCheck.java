@@ -1,10 +1,15 @@
 package io.braid.broker.topic;
 
+import static io.braid.broker.topic.Rejections.error;
+
+import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
 import io.braid.broker.config.CleanupPolicy;
 import io.braid.broker.config.ConfigProblem;
 import io.braid.broker.config.DynamicConfigs;
-import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.schema.registry.SubjectAccess;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,33 +18,39 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.resource.ResourceType;
 
 /**
- * Validates a new topic on the broker, with Kafka's messages and order of checks. The quorum repeats the checks that
+ * Validates the new topics of one request on the broker, with Kafka's messages and order of checks. The quorum repeats the checks that
  * depend on its state. Immutable.
  */
-final class NewTopicCheck {
-
-    private final NewTopicConfigs configs;
-    private final int maxPartitions;
-
-    NewTopicCheck(TopicConfigs configs, int maxPartitions) {
-        this.configs = new NewTopicConfigs(configs);
-        this.maxPartitions = maxPartitions;
-    }
+record NewTopicCheck(
+        TopicCreator creator, Authorizer authorizer, Caller caller, ClusterImage image, DynamicConfigs dynamic) {
 
     /** Returns why {@code topic} cannot be created, or empty if it is valid. */
-    Optional<ApiError> validate(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
-        return name(image, topic.name())
-                .or(() -> configs(image, dynamic, topic))
-                .or(() -> topic.assignments().isEmpty() ? numbers(topic) : assignments(image, topic));
+    Optional<ApiError> validate(CreatableTopic topic) {
+        if (!authorizer.allowsCreation(caller, topic.name())) {
+            return error(Errors.TOPIC_AUTHORIZATION_FAILED, "Authorization failed.");
+        }
+        return name(topic.name())
+                .or(() -> configs(topic))
+                .or(() -> topic.assignments().isEmpty() ? numbers(topic) : assignments(topic))
+                .or(() -> isView(topic) ? view(topic) : Optional.empty())
+                .or(() -> topic.configs().stream()
+                        .flatMap(set ->
+                                SubjectAccess.deniedSetting(authorizer, caller, set.name(), set.value()).stream())
+                        .findFirst());
+    }
+
+    static boolean isView(CreatableTopic topic) {
+        return topic.configs().find(TopicImage.VIEW_OF) != null;
     }
 
     /** Returns the configs of {@code topic} that have a value. */
@@ -53,15 +64,14 @@ final class NewTopicCheck {
         return overrides;
     }
 
-    private static Optional<ApiError> name(ClusterImage image, String name) {
+    private Optional<ApiError> name(String name) {
         if (name.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
             return error(Errors.INVALID_REQUEST, "Creation of internal topic " + name + " is prohibited.");
         }
-        try {
-            Topic.validate(name);
-        } catch (InvalidTopicException e) {
-            return error(Errors.INVALID_TOPIC_EXCEPTION, e.getMessage());
-        }
+        return Rejections.invalidName(name).or(() -> conflict(name));
+    }
+
+    private Optional<ApiError> conflict(String name) {
         if (image.topic(name).isPresent()) {
             return error(Errors.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists.");
         }
@@ -71,7 +81,7 @@ final class NewTopicCheck {
                         "Topic '" + name + "' collides with existing topic: " + other.name()));
     }
 
-    private Optional<ApiError> configs(ClusterImage image, DynamicConfigs dynamic, CreatableTopic topic) {
+    private Optional<ApiError> configs(CreatableTopic topic) {
         String nulls = topic.configs().stream()
                 .filter(config -> config.value() == null)
                 .map(CreatableTopicConfig::name)
@@ -80,8 +90,8 @@ final class NewTopicCheck {
             return error(Errors.INVALID_CONFIG, "Null value not supported for topic configs: " + nulls);
         }
         Map<String, String> own = overrides(topic);
-        List<ConfigProblem> problems =
-                new ArrayList<>(configs.check(image, dynamic, topic.name(), own).problems());
+        List<ConfigProblem> problems = new ArrayList<>(
+                creator.newConfigs().check(image, dynamic, topic.name(), own).problems());
         own.forEach((key, value) -> CleanupPolicy.checkItems(key, value).ifPresent(problems::add));
         return problems.isEmpty()
                 ? Optional.empty()
@@ -101,18 +111,10 @@ final class NewTopicCheck {
         if (partitions < -1 || partitions == 0) {
             return error(Errors.INVALID_PARTITIONS, "Number of partitions was set to an invalid non-positive value.");
         }
-        return tooMany(partitions);
+        return Rejections.tooManyPartitions(partitions, creator.defaults().maxPartitions());
     }
 
-    private Optional<ApiError> tooMany(int partitions) {
-        return partitions > maxPartitions
-                ? error(
-                        Errors.INVALID_PARTITIONS,
-                        "A topic may have at most " + maxPartitions + " partitions (max.topic.partitions).")
-                : Optional.empty();
-    }
-
-    private Optional<ApiError> assignments(ClusterImage image, CreatableTopic topic) {
+    private Optional<ApiError> assignments(CreatableTopic topic) {
         if (topic.replicationFactor() != -1) {
             return error(
                     Errors.INVALID_REQUEST,
@@ -127,7 +129,12 @@ final class NewTopicCheck {
         Set<Integer> indexes = new HashSet<>();
         int replicas = topic.assignments().iterator().next().brokerIds().size();
         for (CreatableReplicaAssignment assignment : topic.assignments()) {
-            Optional<ApiError> wrong = assignment(image, assignment, indexes, replicas);
+            if (!indexes.add(assignment.partitionIndex())) {
+                return error(
+                        Errors.INVALID_REPLICA_ASSIGNMENT,
+                        "Found multiple manual partition assignments for partition " + assignment.partitionIndex());
+            }
+            Optional<ApiError> wrong = ReplicaAssignments.mismatched(image, assignment.brokerIds(), replicas);
             if (wrong.isPresent()) {
                 return wrong;
             }
@@ -136,20 +143,23 @@ final class NewTopicCheck {
             return error(
                     Errors.INVALID_REPLICA_ASSIGNMENT, "partitions should be a consecutive 0-based integer sequence");
         }
-        return tooMany(count);
+        return Rejections.tooManyPartitions(count, creator.defaults().maxPartitions());
     }
 
-    private static Optional<ApiError> assignment(
-            ClusterImage image, CreatableReplicaAssignment assignment, Set<Integer> earlier, int replicas) {
-        if (!earlier.add(assignment.partitionIndex())) {
+    /** Checks a view, whose configs must be valid. */
+    private Optional<ApiError> view(CreatableTopic topic) {
+        String prefix = topic.configs().find(TopicImage.VIEW_OF).value();
+        if (!authorizer.allowsOnPrefix(caller, AclOperation.READ, ResourceType.TOPIC, prefix)) {
             return error(
-                    Errors.INVALID_REPLICA_ASSIGNMENT,
-                    "Found multiple manual partition assignments for partition " + assignment.partitionIndex());
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "Creating a view of '" + prefix + "' requires READ permission on all topics with that prefix.");
         }
-        return ReplicaAssignments.mismatched(image, assignment.brokerIds(), replicas);
-    }
-
-    private static Optional<ApiError> error(Errors error, String message) {
-        return Optional.of(new ApiError(error, message));
+        if (!topic.assignments().isEmpty() || topic.numPartitions() > 1) {
+            return error(
+                    Errors.INVALID_PARTITIONS,
+                    "A view has one partition for each shard of its source topics; omit the partition count and"
+                            + " the replica assignment.");
+        }
+        return Optional.empty();
     }
 }

@@ -65,6 +65,10 @@ public final class TopicCreator {
         return configs;
     }
 
+    NewTopicConfigs newConfigs() {
+        return newConfigs;
+    }
+
     /** Returns the default partition count and replication factor for a topic name. */
     TopicDefaults defaults(ClusterImage image, String name) {
         return defaults.under(image.prefixRules(), name);
@@ -142,9 +146,7 @@ public final class TopicCreator {
     public CompletableFuture<CommandResult.Item> createWithDefaults(
             Principal user, String name, Map<String, String> overrides) {
         ClusterImage image = metadata.image();
-        TopicDefaults numbers = defaults(image, name);
-        NewTopic topic =
-                plan(image, dynamic(image), name, numbers.partitionsIn(image), numbers.replicationFactor(), overrides);
+        NewTopic topic = planWithDefaults(image, dynamic(image), name, overrides);
         return submit(user, List.of(topic), false).thenApply(items -> items.get(0));
     }
 
@@ -153,12 +155,14 @@ public final class TopicCreator {
         ClusterImage image = metadata.image();
         DynamicConfigs dynamic = dynamic(image);
         return names.stream()
-                .map(name -> {
-                    TopicDefaults numbers = defaults(image, name);
-                    return plan(
-                            image, dynamic, name, numbers.partitionsIn(image), numbers.replicationFactor(), Map.of());
-                })
+                .map(name -> planWithDefaults(image, dynamic, name, Map.of()))
                 .toList();
+    }
+
+    private NewTopic planWithDefaults(
+            ClusterImage image, DynamicConfigs dynamic, String name, Map<String, String> overrides) {
+        TopicDefaults numbers = defaults(image, name);
+        return plan(image, dynamic, name, numbers.partitionsIn(image), numbers.replicationFactor(), overrides);
     }
 
     private CompletableFuture<List<CommandResult.Item>> submit(

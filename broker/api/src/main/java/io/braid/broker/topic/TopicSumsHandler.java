@@ -29,34 +29,13 @@ import org.apache.kafka.common.protocol.Errors;
  * partitions in the range that this broker leads, so the cost does not depend on the size of the cluster. Omits
  * internal topics.
  */
-public final class TopicSumsHandler implements RespondingHandler<TopicSumsRequest, TopicSumsResponse> {
+public record TopicSumsHandler(
+        int nodeId, MetadataSource metadata, Authorizer authorizer, LogDirs logDirs, Executor executor)
+        implements RespondingHandler<TopicSumsRequest, TopicSumsResponse> {
     /** The maximum number of partitions per page if the request asks for stored sizes. */
     public static final int MAX_PARTITIONS = 20_000;
     /** The maximum number of topics per page if the request asks only for counts. */
     static final int MAX_TOPICS = 200_000;
-
-    private final int nodeId;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final LogDirs logDirs;
-
-    private final Executor background;
-
-    public TopicSumsHandler(
-            int nodeId, MetadataSource metadata, Authorizer authorizer, LogDirs logDirs, Executor background) {
-
-        this.nodeId = nodeId;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.logDirs = logDirs;
-
-        this.background = background;
-    }
-
-    @Override
-    public Executor executorFor(short version, TopicSumsRequest request) {
-        return background;
-    }
 
     @Override
     public CompletableFuture<TopicSumsResponse> respond(Caller caller, short version, TopicSumsRequest request) {
@@ -73,7 +52,7 @@ public final class TopicSumsHandler implements RespondingHandler<TopicSumsReques
                             stored.forEach(shard -> shard.join().forEach(range::add));
                             return new TopicSumsResponse(range.sums, next);
                         },
-                        background);
+                        executor);
     }
 
     @Override

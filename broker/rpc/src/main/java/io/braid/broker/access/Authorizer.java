@@ -68,6 +68,12 @@ public interface Authorizer {
                         view.get().prefix());
     }
 
+    /** Returns whether {@code caller} may create a topic, with a permission on either the cluster or its name. */
+    default boolean allowsCreation(Caller caller, String topic) {
+        return quietly().allowsOnCluster(caller, AclOperation.CREATE)
+                || allowsOnTopic(caller, AclOperation.CREATE, topic);
+    }
+
     /** Returns whether {@code caller} may read the records of a topic, which may be a view. */
     default boolean allowsRead(Caller caller, TopicImage topic) {
         return allowsOnTopic(caller, AclOperation.READ, topic.name()) && allowsReadOfCovered(caller, topic);

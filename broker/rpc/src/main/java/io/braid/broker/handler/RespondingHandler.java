@@ -39,9 +39,14 @@ public interface RespondingHandler<Q extends ApiMessage, R extends ApiMessage> e
     /** Returns the response that fails all of {@code request} with {@code error}. */
     R failure(short version, Q request, Errors error);
 
-    /** Returns the executor for {@code request}: {@link #INLINE}, unless the work would block an event loop. */
-    default Executor executorFor(short version, Q request) {
+    /** Returns the executor for all requests: {@link #INLINE}, unless the work would block an event loop. */
+    default Executor executor() {
         return INLINE;
+    }
+
+    /** Returns the executor for one request. Override this if only some requests would block an event loop. */
+    default Executor executorFor(short version, Q request) {
+        return executor();
     }
 
     @Override
