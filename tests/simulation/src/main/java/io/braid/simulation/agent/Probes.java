@@ -71,6 +71,17 @@ public final class Probes {
             throw new LinkageError(site.method + " has no argument of " + type);
         }
 
+        /** Reads the receiver's private state; see {@link Probes#read}. */
+        public <T> T field(String path, Class<T> type) {
+            return read(self, path, type);
+        }
+
+        /** Like {@link #proceed}, with another value for one argument. */
+        public Object proceedWith(int index, Object argument) throws Throwable {
+            arguments[index] = argument;
+            return proceed();
+        }
+
         /** Runs the remaining probes and the method. */
         public Object proceed() throws Throwable {
             if (next < site.probes.size()) {
@@ -173,6 +184,16 @@ public final class Probes {
             }
             return field(type.getSuperclass(), name);
         }
+    }
+
+    /** Calls the private method that has this name and number of parameters. */
+    public static Object invoke(Object target, String name, Object... arguments) throws ReflectiveOperationException {
+        Method method = Arrays.stream(target.getClass().getDeclaredMethods())
+                .filter(each -> each.getName().equals(name) && each.getParameterCount() == arguments.length)
+                .findFirst()
+                .orElseThrow();
+        method.setAccessible(true);
+        return method.invoke(target, arguments);
     }
 
     /** Removes the probes of the previous run. */

@@ -2,9 +2,9 @@ package io.braid.simulation.applications;
 
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.coordinators.GroupWorkload;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.ArrayList;
@@ -19,15 +19,13 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Runs the {@link Program} that the seed selects, restarts its members, and changes its topics and permissions. */
-public final class ApplicationWorkload implements Workload {
+public final class ApplicationWorkload extends Actor implements Workload {
     /** The longest delay after the last fault: a request timeout on a silent connection, a rebalance, and a margin. */
     static final long TIMEOUT_MS = 50_000;
 
     /** The longest call in a run without faults. */
     private static final long CALM_TIMEOUT_MS = 20_000;
 
-    private final Cluster cluster;
-    private final World world;
     private final Program program;
     private final Devices devices;
     private final Member[] members;
@@ -36,8 +34,7 @@ public final class ApplicationWorkload implements Workload {
 
     /** @param braid whether the program uses Braid's clients instead of kafka-clients */
     public ApplicationWorkload(Cluster cluster, boolean braid) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         Program drawn = Program.draw(world.random("program"));
         program = braid ? drawn : drawn.forKafka();
         devices = new Devices(cluster, program);
@@ -136,10 +133,7 @@ public final class ApplicationWorkload implements Workload {
         denied = true;
         AclBinding denial = acl(AclOperation.READ, AclPermissionType.DENY);
         long startMs = world.nowMs();
-        world.await(
-                "the denial",
-                () -> world.succeeds(
-                        "deny", cluster.admin().createAcls(List.of(denial)).all()));
+        world.await("the denial", () -> cluster.changes().createAcl(denial));
         world.awaitNone("an application learns of a missing permission", TIMEOUT_MS, () -> {
             devices.writeToAny();
             Thread.sleep(400);
@@ -153,11 +147,8 @@ public final class ApplicationWorkload implements Workload {
     }
 
     private void permit() throws Exception {
-        var denial = acl(AclOperation.READ, AclPermissionType.DENY).toFilter();
-        world.await(
-                "the permission",
-                () -> world.succeeds(
-                        "permit", cluster.admin().deleteAcls(List.of(denial)).all()));
+        AclBinding denial = acl(AclOperation.READ, AclPermissionType.DENY);
+        world.await("the permission", () -> cluster.changes().deleteAcl(denial));
     }
 
     private AclBinding acl(AclOperation operation, AclPermissionType type) {

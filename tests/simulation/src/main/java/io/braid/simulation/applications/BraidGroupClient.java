@@ -5,8 +5,6 @@ import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.consumer.RebalanceListener;
-import io.braid.client.producer.Producer;
-import io.braid.client.producer.Serializer;
 import io.braid.client.producer.TransactionalProducer;
 import io.braid.simulation.cluster.Cluster;
 import java.util.Collection;
@@ -39,8 +37,7 @@ final class BraidGroupClient implements GroupClient {
                 .scanThreshold(Program.SCAN_THRESHOLD)
                 .build();
         producer = program.commit() == Program.Commit.TRANSACTION
-                ? Producer.builder(cluster.bootstrap(), Serializer.string(), Serializer.string())
-                        .buildTransactional(id)
+                ? Cluster.braidProducer(cluster.bootstrap()).buildTransactional(id)
                 : null;
         RebalanceListener listener = new RebalanceListener() {
             @Override

@@ -1,13 +1,10 @@
 package io.braid.simulation.applications;
 
-import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
-import io.braid.client.producer.Serializer;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.Tally;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
-import io.braid.simulation.topics.TopicClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** An application's topics, its producer, and the records that its group must receive. */
-final class Devices {
-    private final Cluster cluster;
-    private final World world;
+final class Devices extends Actor {
     private final Program program;
-    private final TopicClient client;
     private final SeededRandom random;
     private final BlockingQueue<Reading> unsent = new LinkedTransferQueue<>();
     private final List<Reading> readings = new ArrayList<>();
@@ -73,10 +67,8 @@ final class Devices {
     }
 
     Devices(Cluster cluster, Program program) {
-        this.cluster = cluster;
+        super(cluster);
         this.program = program;
-        world = cluster.world;
-        client = new TopicClient(cluster);
         random = world.random(program.prefix());
     }
 
@@ -104,7 +96,7 @@ final class Devices {
     }
 
     private Device create(String name, int partitions, String origin) throws Exception {
-        client.create(name, partitions, Map.of());
+        cluster.topics.create(name, partitions);
         Device device = new Device(name, partitions, origin);
         live.put(name, device);
         return device;
@@ -120,9 +112,9 @@ final class Devices {
         } else if (change == Program.Change.SHORT_LIVED) {
             for (int i = 0; i < 4; i++) {
                 String name = nextName();
-                client.create(name, 1, Map.of());
+                cluster.topics.create(name, 1);
                 Thread.sleep(choices.between(1, 1_200));
-                client.delete(name, id -> {});
+                cluster.topics.delete(name, id -> {});
             }
             write(create(nextName(), 1, "a topic after short-lived ones"), 0);
         } else if (!deletable.isEmpty()) {
@@ -131,7 +123,7 @@ final class Devices {
             live.remove(old.name);
             awaitSends(reading -> reading.device == old);
             Thread.sleep(choices.between(1, 1_000));
-            client.delete(old.name, id -> {});
+            cluster.topics.delete(old.name, id -> {});
             Thread.sleep(choices.between(1, choices.oneIn(2) ? 500 : 8_000));
             if (change == Program.Change.RECREATE) {
                 write(create(old.name, old.partitions, "a re-created topic"), 0);
@@ -176,8 +168,7 @@ final class Devices {
     private void produce() throws InterruptedException {
         BiConsumer<Reading, String> send;
         if (program.braid()) {
-            var producer = Producer.builder(cluster.bootstrap(), Serializer.string(), Serializer.string())
-                    .build();
+            var producer = Cluster.braidProducer(cluster.bootstrap()).build();
             send = (reading, value) -> producer.send(
                     new ProducerRecord<>(reading.device.name, reading.partition, null, value),
                     (stored, failure) -> onSent(reading, failure));

@@ -30,20 +30,14 @@ final class KafkaGroupClient implements GroupClient {
             List<String> topics,
             Consumer<Collection<TopicPartition>> revoked) {
         consumer = cluster.kafkaConsumer(
-                "group.id",
-                program.prefix(),
-                "group.protocol",
-                "consumer",
-                "auto.offset.reset",
-                program.fromLatest() ? "latest" : "earliest",
-                "enable.auto.commit",
-                program.commit() == Program.Commit.AUTOMATIC,
-                "auto.commit.interval.ms",
-                (int) AUTO_COMMIT.toMillis(),
-                "allow.auto.create.topics",
-                false);
+                "group.id=" + program.prefix(),
+                "group.protocol=consumer",
+                "auto.offset.reset=" + (program.fromLatest() ? "latest" : "earliest"),
+                "enable.auto.commit=" + (program.commit() == Program.Commit.AUTOMATIC),
+                "auto.commit.interval.ms=" + AUTO_COMMIT.toMillis(),
+                "allow.auto.create.topics=false");
         producer =
-                program.commit() == Program.Commit.TRANSACTION ? cluster.kafkaProducer("transactional.id", id) : null;
+                program.commit() == Program.Commit.TRANSACTION ? cluster.kafkaProducer("transactional.id=" + id) : null;
         if (producer != null) {
             producer.initTransactions();
         }

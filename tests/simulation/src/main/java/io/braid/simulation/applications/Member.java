@@ -1,8 +1,8 @@
 package io.braid.simulation.applications;
 
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** One process of an application, which polls and commits as its {@link Program} says. */
-final class Member {
+final class Member extends Actor {
     final SimProcess process;
     boolean leaving;
 
@@ -27,7 +27,6 @@ final class Member {
     boolean hasRead;
     String call = "";
 
-    private final World world;
     private final Program program;
     private final Devices devices;
     private final SeededRandom random;
@@ -36,9 +35,9 @@ final class Member {
 
     /** @param slot the number that a member shares with its successors, which fence its transactions */
     Member(Cluster cluster, Program program, Devices devices, int slot) {
+        super(cluster);
         this.program = program;
         this.devices = devices;
-        world = cluster.world;
         String id = program.prefix() + "member-" + slot;
         random = world.random(id + world.nowMs());
         process = world.spawn(id, () -> {

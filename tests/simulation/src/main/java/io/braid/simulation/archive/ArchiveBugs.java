@@ -20,13 +20,13 @@ import java.util.Set;
 
 /** The planted bugs of archives and restore points. */
 public final class ArchiveBugs {
-    private static final String ARCHIVE = "io.braid.log.archive.";
+    private static final String ARCHIVE = "log.archive.";
 
     public static final List<Bug> ALL = List.of(
             bug(
                     "sweep-without-all-replicas",
                     "a leader deletes objects while a replica is out of sync",
-                    "io.braid.broker.shard.ShardArchiving$Role.allInSync",
+                    "broker.shard.ShardArchiving$Role.allInSync",
                     call -> true),
             bug(
                     "sweep-with-stale-isr",
@@ -36,19 +36,19 @@ public final class ArchiveBugs {
             bug(
                     "failed-upload-published",
                     "a catalog names a segment whose upload has failed",
-                    "io.braid.log.store.InterceptingStore.put",
+                    "log.store.InterceptingStore.put",
                     ArchiveBugs::ignoreFailedUpload),
             bug(
                     "partly-deleted-batch-dropped",
                     "the archive drops a batch that contains the log start offset",
-                    "io.braid.log.retention.RetentionSelector.keeps",
+                    "log.retention.RetentionSelector.keeps",
                     call -> (Boolean) call.proceed()
                             && call.argument(BatchSelector.Candidate.class).at().baseOffset()
                                     >= ((RetentionSelector) call.self()).state().logStartOffset()),
             bug(
                     "rewrite-keeps-inputs",
                     "a catalog names a rewritten segment together with its inputs",
-                    "io.braid.log.catalog.Catalog.next",
+                    "log.catalog.Catalog.next",
                     ArchiveBugs::keepInputs),
             bug(
                     "applied-catalog-truncated",
@@ -69,7 +69,7 @@ public final class ArchiveBugs {
     private ArchiveBugs() {}
 
     private static Bug bug(String name, String description, String target, Probes.Probe probe) {
-        return new Bug(name, description, "archive", cluster -> Probes.around(target, probe));
+        return new Bug(name, description, "archive", cluster -> Probes.around("io.braid." + target, probe));
     }
 
     private static Object ignoreFailedUpload(Probes.Call call) throws Throwable {
@@ -94,9 +94,8 @@ public final class ArchiveBugs {
 
     private static Object keepFailedPins(Probes.Call call) throws Throwable {
         call.proceed();
-        PointIndex index = PointIndex.list(
-                Probes.read(call.self(), "store", ObjectStore.class),
-                Probes.read(call.self(), "clusterId", String.class));
+        PointIndex index =
+                PointIndex.list(call.field("store", ObjectStore.class), call.field("clusterId", String.class));
         Map<?, ?> owners = call.argument(Map.class);
         owners.entrySet()
                 .removeIf(owner -> owner.getKey().toString().contains("/pins/")

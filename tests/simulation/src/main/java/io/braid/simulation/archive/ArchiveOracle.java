@@ -19,8 +19,9 @@ import io.braid.log.retention.RetentionSelector;
 import io.braid.log.table.ArchiveMarks;
 import io.braid.log.table.PartitionState;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
+import io.braid.simulation.cluster.Machine;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -30,19 +31,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Checks the catalogs, and every deletion of an object or of a local copy. */
-final class ArchiveOracle implements FaultyStore.Observer {
+final class ArchiveOracle extends Actor implements FaultyStore.Observer {
     private static final String REPLICAS = "the objects of every possible leader exist";
     private static final String CONFIRMED = "all replicas confirm a sweep";
     private static final String COMPLETE = "a catalog holds each live batch once";
     private static final String APPLIED = "an applied catalog stays in the log";
     private static final String LAST_COPY = "the last copy of a record is never deleted";
 
-    private final Cluster cluster;
-    private final World world;
     private final Bucket bucket;
     private final Map<LogArchive, ArchiveReplica> replicas = new LinkedHashMap<>();
 
@@ -56,26 +54,16 @@ final class ArchiveOracle implements FaultyStore.Observer {
     private final Map<Object, Map<String, Long>> condemnedLsns = new HashMap<>();
 
     ArchiveOracle(Cluster cluster, Bucket bucket) {
-        this.cluster = cluster;
+        super(cluster);
         this.bucket = bucket;
-        world = cluster.world;
-        observe("archive.LogArchive.poll", this::onPolled);
-        observe("archive.Sweeps.start", this::onSweepStarted);
-        observe("archive.ReplicaArchive.save", this::onSaved);
-        observe("archive.Repairs.onRepaired", call -> world.tally.count("objects repaired"));
-        observe("archive.Rewrites.rewrite", call -> world.tally.count("objects rewritten"));
-        probe(cluster, "io.braid.log.archive.Sweeper.sweep", this::sweep);
-        probe(cluster, "io.braid.log.merge.ArchiveMerge.keeps", this::keeps);
-        probe(cluster, "io.braid.log.remote.RemoteObject.keep", this::keepBlocks);
-    }
-
-    /** Wraps a method for the nodes of one cluster. */
-    static void probe(Cluster cluster, String target, Probes.Probe probe) {
-        Probes.around(target, call -> cluster.caller().isPresent() ? probe.run(call) : call.proceed());
-    }
-
-    private void observe(String target, Consumer<Probes.Call> observer) {
-        Probes.after("io.braid.log." + target, call -> cluster.caller().ifPresent(machine -> observer.accept(call)));
+        cluster.probes.after("log.archive.LogArchive.poll", (machine, call, result) -> onPolled(machine, call));
+        cluster.probes.after("log.archive.Sweeps.start", (machine, call, result) -> onSweepStarted(machine, call));
+        cluster.probes.after("log.archive.ReplicaArchive.save", (machine, call, result) -> onSaved(call));
+        cluster.probes.count("log.archive.Repairs.onRepaired", "objects repaired");
+        cluster.probes.count("log.archive.Rewrites.rewrite", "objects rewritten");
+        cluster.probes.around("log.archive.Sweeper.sweep", this::sweep);
+        cluster.probes.around("log.merge.ArchiveMerge.keeps", this::keeps);
+        cluster.probes.around("log.remote.RemoteObject.keep", this::keepBlocks);
     }
 
     /** Returns the assigned replicas of the shard that owns a key. */
@@ -97,28 +85,22 @@ final class ArchiveOracle implements FaultyStore.Observer {
         return keysByCatalog.getOrDefault(keys.catalog(catalog), List.of());
     }
 
-    private void onPolled(Probes.Call call) {
+    private void onPolled(Machine machine, Probes.Call call) {
         LogArchive archive = (LogArchive) call.self();
         if (!replicas.containsKey(archive) && archive.isEnabled()) {
-            ArchiveReplica replica = new ArchiveReplica(
-                    cluster.caller().orElseThrow(),
-                    Probes.read(archive, "replica.context", LogContext.class)
-                            .objects()
-                            .keys(),
-                    archive);
+            ShardKeys keys =
+                    call.field("replica.context", LogContext.class).objects().keys();
             replicas.values()
-                    .removeIf(old ->
-                            old.machine() == replica.machine() && old.keys().equals(replica.keys()));
-            replicas.put(archive, replica);
+                    .removeIf(old -> old.machine() == machine && old.keys().equals(keys));
+            replicas.put(archive, new ArchiveReplica(machine, keys, archive));
         }
     }
 
-    private void onSweepStarted(Probes.Call call) {
+    private void onSweepStarted(Machine machine, Probes.Call call) {
         world.check(
-                Probes.read(call.self(), "leader.this$0.replica", ShardReplica.class)
-                        .allInSync(),
+                call.field("leader.this$0.replica", ShardReplica.class).allInSync(),
                 CONFIRMED,
-                () -> cluster.caller().orElseThrow() + " sweeps while a replica is out of sync");
+                () -> machine + " sweeps while a replica is out of sync");
         possibleLeaders.removeIf(replica -> !isIn(replica, ShardImage::replicas));
         for (ArchiveReplica replica : replicas.values()) {
             if (replica.mark().isPresent() && replica.archive().isCurrent() && isIn(replica, ShardImage::isr)) {
@@ -135,18 +117,18 @@ final class ArchiveOracle implements FaultyStore.Observer {
 
     /** Requires a committed catalog entry between the sweep that condemns an object and the one that deletes it. */
     private Object sweep(Probes.Call call) throws Throwable {
-        ShardKeys keys = Probes.read(call.self(), "keys", ShardKeys.class);
+        ShardKeys keys = call.field("keys", ShardKeys.class);
         ArchivableLog log = Probes.read(call.arguments()[2], "replica.log", ArchivableLog.class);
         long lsn = log.marks().catalog().map(ArchiveMarks.CatalogMark::lsn).orElse(Long.MAX_VALUE);
         Map<String, Long> condemned = condemnedLsns.computeIfAbsent(call.self(), sweeper -> new HashMap<>());
-        Set<?> doomed = Probes.read(call.self(), "condemned", Set.class);
+        Set<?> doomed = call.field("condemned", Set.class);
         world.check(
                 doomed.stream().allMatch(key -> condemned.get(key) != lsn),
                 CONFIRMED,
                 () -> "shard " + keys.shard() + " may delete " + doomed + " without a new catalog entry after LSN "
                         + lsn);
         call.proceed();
-        for (Object key : Probes.read(call.self(), "condemned", Set.class)) {
+        for (Object key : call.field("condemned", Set.class)) {
             condemned.putIfAbsent((String) key, lsn);
         }
         return null;
@@ -155,11 +137,10 @@ final class ArchiveOracle implements FaultyStore.Observer {
     private Object keeps(Probes.Call call) throws Throwable {
         boolean kept = (Boolean) call.proceed();
         BatchSelector.Candidate batch = call.argument(BatchSelector.Candidate.class);
-        PartitionState state = kept
-                ? null
-                : Probes.read(call.self(), "live", RetentionSelector.class).state();
+        PartitionState state =
+                kept ? null : call.field("live", RetentionSelector.class).state();
         if (state != null && batch.at().lastOffset() >= state.logStartOffset()) {
-            long compactedEnd = Probes.read(call.self(), "view", CompactionView.class)
+            long compactedEnd = call.field("view", CompactionView.class)
                     .segments()
                     .compacted()
                     .cursor()
@@ -167,8 +148,7 @@ final class ArchiveOracle implements FaultyStore.Observer {
             world.check(
                     batch.at().lastOffset() < compactedEnd
                             || batch.lsn()
-                                    < Probes.read(call.self(), "info", SegmentInfo.class)
-                                            .firstLsn(),
+                                    < call.field("info", SegmentInfo.class).firstLsn(),
                     COMPLETE,
                     () -> "an upload omits " + batch.at() + ", but the log starts at " + state.logStartOffset());
         }
@@ -176,10 +156,9 @@ final class ArchiveOracle implements FaultyStore.Observer {
     }
 
     private void onSaved(Probes.Call call) {
-        OpenArchive before = Probes.read(call.self(), "open", OpenArchive.class);
+        OpenArchive before = call.field("open", OpenArchive.class);
         OpenArchive next = call.argument(OpenArchive.class);
-        ShardKeys keys =
-                Probes.read(call.self(), "context", LogContext.class).objects().keys();
+        ShardKeys keys = call.field("context", LogContext.class).objects().keys();
         for (CatalogEntry entry : next.catalog().entries()) {
             if (before.has(entry) && !before.state().reads(entry) && !ArchiveReplica.hasCopy(next, entry)) {
                 onCopyDeleted(keys.segment(entry.name()));

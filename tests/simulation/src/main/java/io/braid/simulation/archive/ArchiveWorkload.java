@@ -8,15 +8,13 @@ import io.braid.broker.operator.StorageStatus;
 import io.braid.log.store.DirectoryStore;
 import io.braid.log.store.MemoryStore;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.disk.SimDisk;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
-import io.braid.simulation.topics.TopicClient;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -29,9 +27,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Archives all topics in a faulty store, with a local retention so short that late readers depend on that store. */
-public final class ArchiveWorkload implements Workload {
-    private final Cluster cluster;
-    private final World world;
+public final class ArchiveWorkload extends Actor implements Workload {
     private final SeededRandom random;
     private final Bucket bucket;
     private final FaultyStore store;
@@ -45,8 +41,7 @@ public final class ArchiveWorkload implements Workload {
     private SimProcess producer;
 
     public ArchiveWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         random = world.random("archive");
         long graceMs = random.between(1_500, 3_000);
         boolean directory = random.oneIn(3);
@@ -66,14 +61,12 @@ public final class ArchiveWorkload implements Workload {
         operator = new BackupOperator(cluster, bucket, points, this::topics);
         rewound = new RewoundTopic(cluster, operator);
         // An idle leader sweeps only every few hours. The final wait for orphans skips that time.
-        ArchiveOracle.probe(
-                cluster,
-                "io.braid.log.archive.Sweeper.isDue",
+        cluster.probes.around(
+                "log.archive.Sweeper.isDue",
                 call -> (Boolean) call.proceed()
                         || (!orphans.isEmpty()
-                                && Probes.read(call.self(), "monotonicMs", LongSupplier.class)
-                                                        .getAsLong()
-                                                - Probes.read(call.self(), "sweptMs", Long.class)
+                                && call.field("monotonicMs", LongSupplier.class).getAsLong()
+                                                - call.field("sweptMs", Long.class)
                                         > graceMs));
     }
 
@@ -125,7 +118,7 @@ public final class ArchiveWorkload implements Workload {
 
     private void changeLocalRetention(SeededRandom choices) throws InterruptedException {
         String key = choices.pick(List.of("local.retention.ms", "local.retention.bytes"));
-        new TopicClient(cluster).set(choices.pick(topics()).name, key, choices.pick(List.of(-2, 0, 5_000, 100_000)));
+        cluster.topics.set(choices.pick(topics()).name, key, choices.pick(List.of(-2, 0, 5_000, 100_000)));
     }
 
     private Optional<StorageStatus> status(StorageAction action, SeededRandom choices) throws InterruptedException {
@@ -151,9 +144,7 @@ public final class ArchiveWorkload implements Workload {
         rewound.verify();
         awaitArchived();
         new CopyReader(cluster, cluster.ledger, "")
-                .require(cluster.ledger.writes().stream()
-                        .filter(write -> write.topic == trimmed.history && write.isOwed())
-                        .toList());
+                .require(cluster.ledger.owed(List.of(trimmed.history)).toList());
         if (random.percent(75)) {
             world.await("a restore point", () -> !points.complete().isEmpty());
             PointOracle.Point point = random.pick(points.complete());

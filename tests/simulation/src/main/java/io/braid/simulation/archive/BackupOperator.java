@@ -14,12 +14,12 @@ import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.archive.PointOracle.Point;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
+import io.braid.simulation.cluster.TopicClient;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import io.braid.simulation.topics.TopicClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,12 +35,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Creates, holds and verifies restore points, and restores topics from them into the running cluster. */
-final class BackupOperator {
+final class BackupOperator extends Actor {
     /** The prefix of the topics that {@link RewoundTopic} restores and checks. */
     static final String IN_PLACE = "archive.rewound-";
 
-    private final Cluster cluster;
-    private final World world;
     private final Bucket bucket;
     private final PointOracle points;
     private final Supplier<List<TopicHistory>> topics;
@@ -51,11 +49,10 @@ final class BackupOperator {
     private int names;
 
     BackupOperator(Cluster cluster, Bucket bucket, PointOracle points, Supplier<List<TopicHistory>> topics) {
-        this.cluster = cluster;
+        super(cluster);
         this.bucket = bucket;
         this.points = points;
         this.topics = topics;
-        world = cluster.world;
     }
 
     /** Sends a request to a random broker, and returns the response if it succeeded. */
@@ -137,8 +134,7 @@ final class BackupOperator {
         String target = "restored-" + names++ + "." + scope.name();
         boolean replaces = !scope.prefixed() && random.oneIn(2);
         if (replaces) {
-            occupants.put(
-                    target, new TopicClient(cluster).create(target, 1, Map.of()).id());
+            occupants.put(target, cluster.topics.create(target, 1).id());
         }
         RestoreSpec spec = new RestoreSpec(
                 scope,

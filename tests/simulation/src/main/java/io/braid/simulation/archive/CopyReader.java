@@ -31,7 +31,7 @@ record CopyReader(Cluster cluster, Ledger ledger, String prefix) {
         }
         SimProcess reader = cluster.world.spawn("archive-reader", () -> {
             KafkaConsumer<String, String> consumer =
-                    cluster.kafkaConsumer("auto.offset.reset", "earliest", "isolation.level", "read_committed");
+                    cluster.kafkaConsumer("auto.offset.reset=earliest", "isolation.level=read_committed");
             consumer.assign(left.keySet());
             while (true) {
                 consumer.poll(Duration.ofSeconds(1))
@@ -55,11 +55,11 @@ record CopyReader(Cluster cluster, Ledger ledger, String prefix) {
         if (record.value() != null) {
             Write write = ledger.onRead(
                     record.topic().substring(prefix.length()), record.partition(), record.offset(), record.value());
-            Write.Decision decision = write.decision.get();
+
             cluster.world.check(
-                    decision != Write.Decision.OPEN && decision != Write.Decision.ABORTED,
+                    write.mayBeCommitted(),
                     "a restore commits no transaction",
-                    () -> describe(write) + " is " + decision);
+                    () -> describe(write) + " is " + write.decision.get());
         }
     }
 

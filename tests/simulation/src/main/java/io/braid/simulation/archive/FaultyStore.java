@@ -6,6 +6,7 @@ import io.braid.log.store.ObjectStore;
 import io.braid.log.store.ObjectStore.Listed;
 import io.braid.log.store.StoreException;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.kernel.SimProcess;
@@ -19,13 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** The nodes' access to a {@link Bucket}. Requests take time, fail, lose their responses, return corrupt bytes or take effect late. */
-final class FaultyStore implements ObjectStore {
+final class FaultyStore extends Actor implements ObjectStore {
     static final long MAX_LATE_MS = 2_000;
     private static final List<Fault> FAULTS =
             List.of(Fault.DOWN, Fault.DENIED, Fault.LOST_RESPONSE, Fault.LATE, Fault.FLIPPED, Fault.BLOCKED);
 
     final List<Observer> observers = new ArrayList<>();
-    private final Cluster cluster;
     private final Bucket bucket;
     private final long graceMs;
     private final SeededRandom random;
@@ -46,11 +46,11 @@ final class FaultyStore implements ObjectStore {
     }
 
     FaultyStore(Cluster cluster, Bucket bucket, long graceMs) {
-        this.cluster = cluster;
+        super(cluster);
         this.bucket = bucket;
         this.graceMs = graceMs;
-        random = cluster.world.random("store");
-        server = cluster.world.newProcess("store");
+        random = world.random("store");
+        server = world.newProcess("store");
     }
 
     void setFaulty(boolean enabled) {
@@ -108,7 +108,7 @@ final class FaultyStore implements ObjectStore {
 
     private void trace(String change, String key) {
         if (!key.contains("/writers/")) {
-            cluster.world.log(change + key);
+            world.log(change + key);
         }
     }
 
@@ -151,7 +151,7 @@ final class FaultyStore implements ObjectStore {
 
     private Fault request(Fault fault, String description, Effect effect) throws StoreException {
         if (fault != Fault.NONE) {
-            cluster.world.log("store fault " + fault + ": " + description);
+            world.log("store fault " + fault + ": " + description);
         }
         if (!survives(fault == Fault.BLOCKED ? random.between(graceMs / 2, 3 * graceMs / 2) : random.between(1, 15))) {
             throw new StoreException(StoreException.Kind.UNAVAILABLE, description + " was interrupted");

@@ -7,8 +7,8 @@ import io.braid.broker.archive.point.ShardBackup;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.StoreException;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,16 +19,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Tracks the restore points, and checks that each keeps its objects until it expires. */
-final class PointOracle implements FaultyStore.Observer {
-    static final String BACKUP = "io.braid.broker.archive.backup.";
+final class PointOracle extends Actor implements FaultyStore.Observer {
+    static final String BACKUP = "broker.archive.backup.";
     private static final String EXIST = "the objects of every restore point exist";
     private static final long DAY_MS = 86_400_000;
 
     /** The points that the operator holds, once per hold. */
     final List<String> held = new ArrayList<>();
 
-    private final Cluster cluster;
-    private final World world;
     private final Bucket bucket;
     private final ArchiveOracle archives;
     private final Map<String, Point> points = new TreeMap<>();
@@ -52,15 +50,14 @@ final class PointOracle implements FaultyStore.Observer {
     }
 
     PointOracle(Cluster cluster, Bucket bucket, ArchiveOracle archives, long graceMs) {
-        this.cluster = cluster;
+        super(cluster);
         this.bucket = bucket;
         this.archives = archives;
-        world = cluster.world;
-        ArchiveOracle.probe(cluster, BACKUP + "BackupAttempt.run", this::attempt);
-        ArchiveOracle.probe(cluster, BACKUP + "ExpiryRules.expired", this::hastenExpiry);
-        ArchiveOracle.probe(cluster, BACKUP + "RemovedArchives.delete", this::hastenRemoval);
-        ArchiveOracle.probe(cluster, BACKUP + "BackupExpiry.deleteRemains", this::deleteRemains);
-        ArchiveOracle.probe(cluster, BACKUP + "BackupParticipant.pin", call -> {
+        cluster.probes.around(BACKUP + "BackupAttempt.run", this::attempt);
+        cluster.probes.around(BACKUP + "ExpiryRules.expired", this::hastenExpiry);
+        cluster.probes.around(BACKUP + "RemovedArchives.delete", this::hastenRemoval);
+        cluster.probes.around(BACKUP + "BackupExpiry.deleteRemains", this::deleteRemains);
+        cluster.probes.around(BACKUP + "BackupParticipant.pin", call -> {
             long startMs = world.nowMs();
             call.proceed();
             long tookMs = world.nowMs() - startMs;
@@ -84,7 +81,7 @@ final class PointOracle implements FaultyStore.Observer {
     }
 
     private Object attempt(Probes.Call call) throws Throwable {
-        Point point = new Point(Probes.read(call.self(), "id", PointId.class));
+        Point point = new Point(call.field("id", PointId.class));
         points.put(point.id.name(), point);
         cluster.ledger.writes().stream().filter(Write::isOwed).forEach(point.owed::add);
         Map<String, byte[]> damaged = Map.copyOf(bucket.damaged);
@@ -128,7 +125,7 @@ final class PointOracle implements FaultyStore.Observer {
         int shard = call.argument(ShardKeys.class).shard();
         if (beforeRemoval.computeIfAbsent(shard, id -> List.copyOf(points.values())).stream()
                 .allMatch(point -> world.nowMs() - FaultyStore.MAX_LATE_MS > point.endedMs)) {
-            Probes.read(call.self(), "foundMs", Map.class).put(shard, call.argument(Long.class) - DAY_MS);
+            call.field("foundMs", Map.class).put(shard, call.argument(Long.class) - DAY_MS);
         }
         return call.proceed();
     }

@@ -5,38 +5,32 @@ import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import io.braid.simulation.topics.TopicClient;
 import io.braid.simulation.topics.TopicWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /** A live topic that an operator restores in place, under faults. */
-final class RewoundTopic {
-    private final Cluster cluster;
-    private final World world;
+final class RewoundTopic extends Actor {
     private final BackupOperator operator;
     private final List<SimProcess.Task> checks = new ArrayList<>();
     private int rounds;
 
     RewoundTopic(Cluster cluster, BackupOperator operator) {
-        this.cluster = cluster;
+        super(cluster);
         this.operator = operator;
-        world = cluster.world;
     }
 
     /** Writes before and after a restore point, and replaces the topic with that point. */
     void rewind(SeededRandom random) throws Exception {
         String name = BackupOperator.IN_PLACE + rounds++;
-        TopicClient client = new TopicClient(cluster);
-        Uuid original = client.create(name, 2, Map.of()).id();
+        Uuid original = cluster.topics.create(name, 2).id();
         TopicHistory history = cluster.ledger.add(name, 2);
         TopicWriter writer = new TopicWriter(cluster, name + "-writer");
         write(writer, history, random);
@@ -56,8 +50,8 @@ final class RewoundTopic {
             checks.add(() -> {
                 world.check(!cluster.image().hasTopic(original), "a restore replaces its topic", () -> name);
                 new CopyReader(cluster, cluster.ledger, "").require(kept);
-                for (var record : client.read(List.of(name))) {
-                    Write write = cluster.ledger.find(TopicWriter.valueOf(record));
+                for (var record : cluster.topics.read(List.of(name))) {
+                    Write write = cluster.ledger.find(Write.valueOf(record));
                     world.check(write.id < firstLost, "a restore in place removes later records", write::toString);
                 }
                 world.tally.count("topics restored in place");

@@ -1,37 +1,29 @@
 package io.braid.simulation.archive;
 
 import io.braid.client.producer.Producer;
-import io.braid.client.producer.Serializer;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
-import io.braid.simulation.topics.TopicClient;
-import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
 
 /** A topic with large batches that an operator deletes in part, so that objects span several blocks and need rewrites. */
-final class TrimmedTopic {
+final class TrimmedTopic extends Actor {
     final TopicHistory history;
-    private final Cluster cluster;
-    private final World world;
 
     TrimmedTopic(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         history = cluster.ledger.add("archive.trimmed", 3);
     }
 
     /** Creates the topic, and returns its producer. */
     SimProcess start() throws Exception {
-        new TopicClient(cluster).create(history.name, history.partitions, Map.of());
+        cluster.topics.create(history.name, history.partitions);
         return world.spawn("archive-producer", () -> {
             SeededRandom random = world.random(history.name);
-            try (Producer<String, String> producer = Producer.builder(
-                            cluster.bootstrap(), Serializer.string(), Serializer.string())
-                    .build()) {
+            try (Producer<String, String> producer =
+                    Cluster.braidProducer(cluster.bootstrap()).build()) {
                 while (world.isWriting()) {
                     int partition = random.below(history.partitions);
                     for (long left = random.between(5, random.oneIn(8) ? 600 : 40); left > 0; left--) {
@@ -52,8 +44,6 @@ final class TrimmedTopic {
     void trim(SeededRandom random) throws InterruptedException {
         int partition = random.below(history.partitions);
         long end = history.stored(partition).size();
-        long offset = random.between(end / 2, end);
-        history.allowLogStart(partition, offset);
-        cluster.changes().deleteRecords(new TopicPartition(history.name, partition), offset);
+        cluster.changes().deleteRecords(history, partition, random.between(end / 2, end));
     }
 }

@@ -1,11 +1,15 @@
 package io.braid.simulation.cluster;
 
+import io.braid.client.producer.Producer;
+import io.braid.client.producer.ProducerBuilder;
+import io.braid.client.producer.Serializer;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.ObjectStore;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Ledger;
 import io.braid.simulation.ledger.TopicHistory;
+import io.braid.simulation.net.Host;
 import io.braid.simulation.raft.ModelGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +35,8 @@ public final class Cluster {
     public final Ledger ledger;
     public final List<Machine> machines = new ArrayList<>();
     public final ModelGroup quorum;
+    public final NodeProbes probes = new NodeProbes(this);
+    public final TopicClient topics = new TopicClient(this);
 
     /** The machines that a fault currently affects or has reserved. */
     public final List<Machine> struck = new ArrayList<>();
@@ -89,9 +95,17 @@ public final class Cluster {
 
     /** Adds settings, given as {@code key=value} and separated by white space. */
     public void set(String pairs) {
+        settings.putAll(parse(pairs));
+    }
+
+    /** Parses settings in the notation of {@link #set}, which clients and topics also use. */
+    public static Map<String, String> parse(String... settings) {
+        Map<String, String> parsed = new TreeMap<>();
+        String pairs = String.join(" ", settings);
         for (String pair : pairs.isBlank() ? new String[0] : pairs.strip().split("\\s+", -1)) {
-            settings.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
+            parsed.put(pair.substring(0, pair.indexOf('=')), pair.substring(pair.indexOf('=') + 1));
         }
+        return parsed;
     }
 
     /** Starts all machines, and waits until they serve. */
@@ -99,7 +113,7 @@ public final class Cluster {
         machines.forEach(Machine::start);
         awaitServing();
         image = machine(1).image();
-        admin = Admin.create(clientSettings("request.timeout.ms", 5_000, "default.api.timeout.ms", 15_000));
+        admin = Admin.create(clientSettings("request.timeout.ms=5000", "default.api.timeout.ms=15000"));
     }
 
     public void awaitServing() throws Exception {
@@ -111,6 +125,15 @@ public final class Cluster {
 
     public Machine machine(int id) {
         return machines.get(id - 1);
+    }
+
+    /** Cuts a node off from its peers but not from clients, and returns the action that repairs the network. */
+    public Runnable isolate(Machine machine) {
+        return world.network.cut((from, to) -> (from == machine.host && has(to)) || (to == machine.host && has(from)));
+    }
+
+    public boolean has(Host host) {
+        return machines.stream().anyMatch(machine -> machine.host == host);
     }
 
     /** Returns the machine of the calling thread, for use in probes. It is empty for other clusters and clients. */
@@ -127,22 +150,25 @@ public final class Cluster {
         return machines.stream().map(machine -> machine.host.ip() + ":9092").collect(Collectors.joining(","));
     }
 
-    /** Returns the settings of a kafka-clients client: its defaults, and the given keys and values. */
-    public Map<String, Object> clientSettings(Object... keysAndValues) {
+    /** Returns the settings of a kafka-clients client: its defaults, and the given ones as {@code key=value}. */
+    public Map<String, Object> clientSettings(String... settings) {
         Map<String, Object> all = new TreeMap<>(Map.of("bootstrap.servers", bootstrap(), "metric.reporters", ""));
-        for (int i = 0; i < keysAndValues.length; i += 2) {
-            all.put((String) keysAndValues[i], keysAndValues[i + 1]);
-        }
+        all.putAll(parse(settings));
         return all;
     }
 
     /** Creates a consumer in the caller's process; see {@link #clientSettings}. */
-    public KafkaConsumer<String, String> kafkaConsumer(Object... settings) {
+    public KafkaConsumer<String, String> kafkaConsumer(String... settings) {
         return new KafkaConsumer<>(clientSettings(settings), new StringDeserializer(), new StringDeserializer());
     }
 
-    public KafkaProducer<String, String> kafkaProducer(Object... settings) {
+    public KafkaProducer<String, String> kafkaProducer(String... settings) {
         return new KafkaProducer<>(clientSettings(settings), new StringSerializer(), new StringSerializer());
+    }
+
+    /** Starts to configure Braid's producer. */
+    public static ProducerBuilder<String, String> braidProducer(String bootstrap) {
+        return Producer.builder(bootstrap, Serializer.string(), Serializer.string());
     }
 
     public AdminChanges changes() {
@@ -164,14 +190,18 @@ public final class Cluster {
         return image;
     }
 
-    /** Creates a topic before the faults start. */
+    /** Creates a topic with the default replication factor before the faults start. */
+    public void createTopic(String topic, int partitions, String... configs) throws Exception {
+        createTopic(TopicClient.newTopic(topic, partitions, configs));
+    }
+
     public void createTopic(NewTopic topic) throws Exception {
         admin.createTopics(List.of(topic)).all().get();
     }
 
     /** Creates a topic that the writers and readers of all features use. */
-    public TopicHistory createSharedTopic(String topic, int partitions, Map<String, String> configs) throws Exception {
-        createTopic(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs));
+    public TopicHistory createSharedTopic(String topic, int partitions, String... configs) throws Exception {
+        createTopic(topic, partitions, configs);
         return ledger.share(ledger.add(topic, partitions));
     }
 }

@@ -129,6 +129,12 @@ public final class Machine {
         process.kill();
     }
 
+    /** Kills the node, and starts it again immediately. */
+    public void restart() {
+        kill();
+        start();
+    }
+
     /** Like SIGTERM, and waits for the exit. A node that is still starting is killed. */
     public void stop() throws Exception {
         SimProcess stopping = process;

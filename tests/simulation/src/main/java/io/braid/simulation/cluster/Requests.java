@@ -3,6 +3,7 @@ package io.braid.simulation.cluster;
 import io.braid.broker.descriptor.ApiDescriptors;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.image.TopicImage;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.keys.KeyApis;
@@ -21,8 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Sends single requests, on one connection per broker and API. Used by one process. */
 public final class Requests {
@@ -74,5 +81,22 @@ public final class Requests {
         } catch (ExecutionException e) {
             return Optional.empty();
         }
+    }
+
+    /** Creates a request with {@code acks=all} for one partition. It names the topic both ways, so it suits every version. */
+    public static ProduceRequestData produce(TopicImage topic, int partition, MemoryRecords records, int timeoutMs) {
+        var data = new PartitionProduceData().setIndex(partition).setRecords(records);
+        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(timeoutMs);
+        request.topicData()
+                .add(new TopicProduceData()
+                        .setName(topic.name())
+                        .setTopicId(topic.id())
+                        .setPartitionData(List.of(data)));
+        return request;
+    }
+
+    /** Returns the result of a {@link #produce} request. */
+    public static PartitionProduceResponse resultOf(ProduceResponseData response) {
+        return response.responses().iterator().next().partitionResponses().get(0);
     }
 }

@@ -137,6 +137,12 @@ public final class World {
         return process;
     }
 
+    /** Runs a client process, and waits for its end. */
+    public void run(String name, String description, SimProcess.Task task) throws Exception {
+        SimProcess process = spawn(name, task);
+        await(description, () -> !process.isAlive());
+    }
+
     public void killClients() {
         List.copyOf(clients).forEach(SimProcess::kill);
     }

@@ -3,8 +3,8 @@ package io.braid.simulation.coordinators;
 import static io.braid.simulation.coordinators.OffsetHistory.NONE;
 
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,10 +32,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 
 /** Commits, deletes and fetches the offsets of a group without members. Every commit has a different offset. */
-final class Committer {
+final class Committer extends Actor {
     final OffsetHistory history;
-    private final Cluster cluster;
-    private final World world;
     private final String group;
     private final List<TopicHistory> topics;
     private final SeededRandom random;
@@ -46,10 +44,9 @@ final class Committer {
     private long offset;
 
     Committer(Cluster cluster, String group, List<TopicHistory> topics) {
-        this.cluster = cluster;
+        super(cluster);
         this.group = group;
         this.topics = topics;
-        world = cluster.world;
         random = world.random(group);
         history = new OffsetHistory(world, group);
         connection = new Connection(cluster);

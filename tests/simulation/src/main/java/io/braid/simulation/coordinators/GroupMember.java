@@ -6,6 +6,7 @@ import io.braid.client.consumer.OffsetReset;
 import io.braid.client.consumer.RebalanceListener;
 import io.braid.client.consumer.group.GroupProtocol;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** A consumer of Braid or kafka-clients that reads the shared topics in a group, and commits automatically. */
-final class GroupMember {
+final class GroupMember extends Actor {
     static final String PREFIX = "member-";
     static final int SESSION_MS = 6_000;
     static final int HEARTBEAT_MS = 1_000;
@@ -41,7 +42,6 @@ final class GroupMember {
     final SimProcess process;
     boolean leaving;
     boolean hasRead;
-    private final Cluster cluster;
     private final Settings settings;
     private final GroupProgress progress;
     private final SeededRandom random;
@@ -50,19 +50,19 @@ final class GroupMember {
     private final Optional<String> instanceId;
 
     GroupMember(Cluster cluster, Settings settings, GroupProgress progress, String name, Optional<String> instanceId) {
-        this.cluster = cluster;
+        super(cluster);
         this.settings = settings;
         this.progress = progress;
         this.instanceId = instanceId;
-        random = cluster.world.random(name);
-        topics = cluster.ledger.shared().stream().map(topic -> topic.name).toList();
+        random = world.random(name);
+        topics = cluster.ledger.sharedNames();
         classic = settings.style == Style.CLASSIC || (settings.style == Style.MIXED && random.oneIn(2));
-        process = cluster.world.spawn(name, this::run);
+        process = world.spawn(name, this::run);
     }
 
     private void run() throws InterruptedException {
         boolean braid = settings.style == Style.SCANNING || random.oneIn(2);
-        cluster.world.log("joins " + settings + " braid=" + braid + " classic=" + classic + " as " + instanceId);
+        world.log("joins " + settings + " braid=" + braid + " classic=" + classic + " as " + instanceId);
         try {
             if (braid) {
                 runBraid();
@@ -70,8 +70,8 @@ final class GroupMember {
                 runKafka();
             }
         } catch (FencedInstanceIdException | UnreleasedInstanceIdException e) {
-            cluster.world.log("exits: " + e);
-            cluster.world.tally.count("static members rejected");
+            world.log("exits: " + e);
+            world.tally.count("static members rejected");
         }
     }
 
@@ -104,7 +104,7 @@ final class GroupMember {
 
     private void runKafka() throws InterruptedException {
         Map<String, Object> config =
-                cluster.clientSettings("group.id", settings.group, "isolation.level", "read_committed");
+                cluster.clientSettings("group.id=" + settings.group, "isolation.level=read_committed");
         config.put("auto.offset.reset", settings.fromLatest ? "latest" : "earliest");
         instanceId.ifPresent(id -> config.put("group.instance.id", id));
         config.putAll(

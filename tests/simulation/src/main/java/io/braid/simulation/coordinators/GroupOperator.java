@@ -8,13 +8,9 @@ import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.PageResponse;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.ledger.TopicHistory;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -25,12 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
 record GroupOperator(Cluster cluster, String group) {
     /** Sets the offsets of all shared topics to 0, which succeeds only while the group is empty. */
     boolean rewind() throws InterruptedException {
-        Map<TopicPartition, OffsetAndMetadata> offsets = cluster.ledger.shared().stream()
-                .flatMap(TopicHistory::topicPartitions)
-                .collect(Collectors.toMap(one -> one, one -> new OffsetAndMetadata(0)));
-        return cluster.world.succeeds(
-                "rewinding " + group,
-                cluster.admin().alterConsumerGroupOffsets(group, offsets).all());
+        return cluster.changes().rewind(group, cluster.ledger.sharedPartitions());
     }
 
     boolean delete() throws InterruptedException {

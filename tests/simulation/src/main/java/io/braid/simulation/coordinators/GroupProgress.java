@@ -2,6 +2,7 @@ package io.braid.simulation.coordinators;
 
 import io.braid.simulation.Tally;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Reader;
@@ -12,8 +13,7 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /** Checks that the members of a group together skip no record. After a rebalance, they may repeat records. */
-final class GroupProgress {
-    private final Cluster cluster;
+final class GroupProgress extends Actor {
     private final Reader reader;
 
     /** The offset below which all records of a partition have been checked. */
@@ -23,7 +23,7 @@ final class GroupProgress {
     private final Map<TopicPartition, Long> resets = new HashMap<>();
 
     GroupProgress(Cluster cluster, String group, boolean fromLatest) {
-        this.cluster = cluster;
+        super(cluster);
         reader = new Reader(cluster.ledger, "group " + group, true);
         if (fromLatest) {
             Probes.after(
@@ -40,7 +40,7 @@ final class GroupProgress {
     }
 
     private void onReset(TopicPartition partition, long offset) {
-        cluster.world.log("resets " + partition + " to " + offset);
+        world.log("resets " + partition + " to " + offset);
         if (SimProcess.current().name().startsWith(GroupMember.PREFIX)
                 && cluster.ledger.shared().stream()
                         .anyMatch(topic ->
@@ -55,7 +55,7 @@ final class GroupProgress {
         Write write = reader.onRecord(topic, index, offset, value);
         long from = Math.min(offset, checked.getOrDefault(partition, 0L));
         for (Write earlier : write.topic.stored(index).subMap(from, offset).values()) {
-            cluster.world.check(
+            world.check(
                     !isMissing(earlier),
                     "a group skips no record",
                     () -> "the group skipped " + earlier + " before " + write);
@@ -75,13 +75,13 @@ final class GroupProgress {
         List<Write> writes = cluster.ledger.writes().stream()
                 .filter(write -> cluster.ledger.shared().contains(write.topic))
                 .toList();
-        cluster.world.awaitNone(() -> writes.stream()
+        world.awaitNone(() -> writes.stream()
                 .filter(this::isMissing)
                 .limit(2)
                 .map(write -> "the group to receive " + write)
                 .toList());
         writes.stream()
                 .filter(write -> !reader.hasReceived(write) && write.isOwed())
-                .forEach(write -> cluster.world.tally.count(Tally.EXCUSED + "a group's reset to latest"));
+                .forEach(write -> world.tally.count(Tally.EXCUSED + "a group's reset to latest"));
     }
 }

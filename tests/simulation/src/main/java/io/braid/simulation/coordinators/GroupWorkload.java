@@ -2,6 +2,7 @@ package io.braid.simulation.coordinators;
 
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
@@ -14,14 +15,12 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 
 /** A consumer group that must receive every record while its members join, leave, stall and die. */
-public final class GroupWorkload implements Workload {
+public final class GroupWorkload extends Actor implements Workload {
     private static final String GROUP = "readers";
 
     /** A request timeout on a silent connection, a session timeout, and a margin. */
     private static final long REBALANCE_MS = 45_000;
 
-    private final Cluster cluster;
-    private final World world;
     private final GroupOperator operator;
     private final GroupMember.Settings settings;
     private final GroupProgress progress;
@@ -31,8 +30,7 @@ public final class GroupWorkload implements Workload {
     private int downtimes;
 
     public GroupWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         SeededRandom random = world.random("groups");
         operator = new GroupOperator(cluster, GROUP);
         settings = new GroupMember.Settings(

@@ -5,34 +5,29 @@ import io.braid.broker.group.OffsetStorage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
-import io.braid.simulation.topics.TopicClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** Plain and transactional offset commits, with limits so low that a few offsets reach the runs, overflow and checkpoints. */
-public final class OffsetWorkload implements Workload {
+public final class OffsetWorkload extends Actor implements Workload {
     private static final String GROUP = "committer";
 
-    private final Cluster cluster;
-    private final World world;
     private final SeededRandom random;
     private final List<TopicHistory> topics = new ArrayList<>();
     private Committer committer;
     private SimProcess process;
 
     public OffsetWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         random = world.random("offsets");
         cluster.set("offsets.retention.check.interval.ms=2000");
         Probes.skip(
@@ -42,10 +37,8 @@ public final class OffsetWorkload implements Workload {
                         random.pick(List.of(2, OffsetStorage.HEAP_OFFSETS)),
                         random.pick(List.of(2, OffsetStorage.HEAP_TOPICS)),
                         10));
-        Probes.around("io.braid.broker.group.GroupStats.count", call -> {
-            call.arguments()[2] = 20; // Sweeps measure the lag of further offsets.
-            return call.proceed();
-        });
+        // Sweeps measure the lag of further offsets.
+        Probes.around("io.braid.broker.group.GroupStats.count", call -> call.proceedWith(2, 20));
         Probes.around("io.braid.broker.coordinator.LogSnapshotter.onLoaded", call -> {
             Field minRecords = call.self().getClass().getDeclaredField("minRecords");
             minRecords.setAccessible(true);
@@ -71,9 +64,7 @@ public final class OffsetWorkload implements Workload {
     @Override
     public void start() throws Exception {
         for (int partitions : List.of(5, 1, random.oneIn(4) ? 600 : 70)) {
-            String name = "committed." + partitions;
-            new TopicClient(cluster).create(name, partitions, Map.of());
-            topics.add(cluster.ledger.add(name, partitions));
+            topics.add(cluster.topics.createChecked("committed." + partitions, partitions));
         }
         topics.addAll(cluster.ledger.shared());
         cluster.admin().listConsumerGroupOffsets(GROUP).all().get(); // Creates the offsets topic.
@@ -89,7 +80,7 @@ public final class OffsetWorkload implements Workload {
                     TopicHistory topic = topics.get(0);
                     topic.topicPartitions().forEach(one -> committer.history.onChange(one, OffsetHistory.NONE, false));
                     cluster.changes().delete(topic.name);
-                    new TopicClient(cluster).create(topic.name, topic.partitions, Map.of());
+                    cluster.topics.create(topic.name, topic.partitions);
                 }));
     }
 

@@ -1,9 +1,9 @@
 package io.braid.simulation.coordinators;
 
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,19 +15,16 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A streams group of two instances, whose threads join, leave and crash. */
-public final class StreamsWorkload implements Workload {
+public final class StreamsWorkload extends Actor implements Workload {
     static final String GROUP = "streams";
     static final int STATEFUL_TASKS = 4;
 
-    private final Cluster cluster;
-    private final World world;
     private final List<StreamThread> threads = new ArrayList<>();
     private int started;
     private int highestEpoch;
 
     public StreamsWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         GroupWorkload.shortenTimeouts(cluster, "streams");
         cluster.set("group.streams.initial.rebalance.delay.ms=300 group.streams.num.standby.replicas=1");
     }

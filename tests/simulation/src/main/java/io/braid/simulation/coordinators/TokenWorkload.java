@@ -2,10 +2,10 @@ package io.braid.simulation.coordinators;
 
 import io.braid.client.network.SaslLogin;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.ArrayList;
@@ -34,14 +34,12 @@ import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.apache.kafka.common.security.scram.internals.ScramSaslClient;
 
 /** Creates, renews, expires and removes delegation tokens, and authenticates with them, on random brokers. */
-public final class TokenWorkload implements Workload {
+public final class TokenWorkload extends Actor implements Workload {
     private static final int PORT = 9097;
     private static final long REMOVED = 0;
     private static final String REVOKED = "an expired or removed token never authenticates";
     private static final String KEPT = "a valid token authenticates";
 
-    private final Cluster cluster;
-    private final World world;
     private final SeededRandom random;
     private final Connection connection;
     private final long skewMs;
@@ -52,8 +50,7 @@ public final class TokenWorkload implements Workload {
             CreateDelegationTokenResponseData created, long expiryMs, long version, List<SimProcess> mayLag) {}
 
     public TokenWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         random = world.random("tokens");
         connection = new Connection(cluster);
         skewMs = 500 + (world.has("clock-jumps") ? ClockJumps.MAX_ERROR_MS : 0);

@@ -18,14 +18,11 @@ public final class TransactionBugs {
                     "marker-lost-at-failover",
                     "a shard acknowledges transaction markers before they are committed",
                     SHARD + "ShardHost.whenCommitted",
-                    call -> {
-                        call.arguments()[0] = 0L;
-                        return call.proceed();
-                    }),
+                    call -> call.proceedWith(0, 0L)),
             bug(
                     "stable-offset-past-open-transaction",
                     "read_committed consumers read up to the high watermark",
-                    "io.braid.log.table.TransactionTable.lastStableOffset",
+                    "log.table.TransactionTable.lastStableOffset",
                     call -> call.argument(Long.class)),
             bug(
                     "late-write-accepted",
@@ -51,7 +48,7 @@ public final class TransactionBugs {
     private TransactionBugs() {}
 
     private static Bug bug(String name, String description, String target, Probes.Probe probe) {
-        return new Bug(name, description, "transactions", cluster -> Probes.around(target, probe));
+        return new Bug(name, description, "transactions", cluster -> Probes.around("io.braid." + target, probe));
     }
 
     private static boolean isOpen(Object state) {

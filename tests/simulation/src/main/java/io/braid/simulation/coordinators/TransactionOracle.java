@@ -6,8 +6,8 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,37 +18,32 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Checks the promises between coordinators and shards when they are made, because few broken ones cost a record. */
-final class TransactionOracle {
-    static final String COORDINATOR = "io.braid.broker.transaction.coordinator.";
-    static final String SHARD = "io.braid.broker.shard.";
+final class TransactionOracle extends Actor {
+    static final String COORDINATOR = "broker.transaction.coordinator.";
+    static final String SHARD = "broker.shard.";
 
-    private final Cluster cluster;
-    private final World world;
     private final Set<Admission> admissions = new HashSet<>();
     private final Map<Long, TransactionEnd> announced = new HashMap<>();
 
     private record Admission(long producerId, short epoch, int shard) {}
 
     TransactionOracle(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
     }
 
     void install() {
-        observe(COORDINATOR + "TransactionStates.apply", call -> stateOf(call).ifPresent(this::onState));
-        observe(COORDINATOR + "TransactionCore.onLoaded", call -> onLoaded(call.self()));
-        observe(SHARD + "TransactionParticipant.stage", this::onBatches);
-        observe(SHARD + "TransactionParticipant.end", call -> {
+        cluster.probes.after(COORDINATOR + "TransactionStates.apply", (machine, call, result) -> stateOf(call)
+                .ifPresent(this::onState));
+        cluster.probes.after(
+                COORDINATOR + "TransactionCore.onLoaded", (machine, call, result) -> onLoaded(call.self()));
+        cluster.probes.after(SHARD + "TransactionParticipant.stage", (machine, call, result) -> onBatches(call));
+        cluster.probes.after(SHARD + "TransactionParticipant.end", (machine, call, result) -> {
             TransactionEnd end = call.argument(TransactionEnd.class);
             if (end.stamp() != TransactionEnd.ANY_STAMP) {
                 announced.put(end.producerId(), end);
             }
         });
-        Probes.around(SHARD + "TransactionParticipant.append", this::appendMarkers);
-    }
-
-    private void observe(String target, Consumer<Probes.Call> observer) {
-        Probes.after(target, call -> cluster.caller().ifPresent(machine -> observer.accept(call)));
+        Probes.around("io.braid." + SHARD + "TransactionParticipant.append", this::appendMarkers);
     }
 
     static Optional<?> stateOf(Probes.Call apply) {
@@ -66,7 +61,7 @@ final class TransactionOracle {
 
     private void onBatches(Probes.Call call) {
         TransactionalWriter writer = call.argument(AppendTask.class).writer().orElseThrow();
-        int shard = Probes.read(call.self(), "host.shardId", Integer.class);
+        int shard = call.field("host.shardId", Integer.class);
         Admission needed = new Admission(writer.producerId(), writer.producerEpoch(), shard);
         world.check(
                 admissions.contains(needed),
@@ -92,8 +87,8 @@ final class TransactionOracle {
 
     @SuppressWarnings("unchecked")
     private Object appendMarkers(Probes.Call call) throws Throwable {
-        ShardReplica replica = Probes.read(call.self(), "replica", ShardReplica.class);
-        ShardStore log = Probes.read(call.self(), "log", ShardStore.class);
+        ShardReplica replica = call.field("replica", ShardReplica.class);
+        ShardStore log = call.field("log", ShardStore.class);
         Consumer<Errors> response = call.argument(Consumer.class);
         long[] endLsn = {Long.MAX_VALUE};
         Consumer<Errors> check = error -> world.check(

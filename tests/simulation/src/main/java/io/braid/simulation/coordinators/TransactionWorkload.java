@@ -2,11 +2,10 @@ package io.braid.simulation.coordinators;
 
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.ledger.TopicHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,28 +15,24 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 
 /** Producers of both transaction protocols, which commit, abort, time out, die and fence each other. */
-public final class TransactionWorkload implements Workload {
+public final class TransactionWorkload extends Actor implements Workload {
     private static final List<String> IDS = List.of("transactor-a", "transactor-b");
 
     /** The time for which a silent connection or a delayed request outlasts its cause. */
     private static final long REQUEST_TIMEOUT_MS = 30_000;
 
-    private final Cluster cluster;
-    private final World world;
     private final Map<String, SimProcess> newest = new TreeMap<>();
     private final List<SimProcess> producers = new ArrayList<>();
     private long interventionMs = Long.MIN_VALUE;
 
     public TransactionWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         cluster.set(
                 "transactional.id.expiration.ms=20000 transaction.remove.expired.transaction.cleanup.interval.ms=5000");
         new TransactionOracle(cluster).install();
@@ -127,14 +122,8 @@ public final class TransactionWorkload implements Workload {
     }
 
     private void setProtocol(int version) throws InterruptedException {
-        FeatureUpdate update = new FeatureUpdate(
-                (short) version,
-                version == 2 ? FeatureUpdate.UpgradeType.UPGRADE : FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
-        world.succeeds(
-                "transaction.version=" + version,
-                cluster.admin()
-                        .updateFeatures(Map.of("transaction.version", update), new UpdateFeaturesOptions())
-                        .all());
+        var type = version == 2 ? FeatureUpdate.UpgradeType.UPGRADE : FeatureUpdate.UpgradeType.SAFE_DOWNGRADE;
+        cluster.changes().setFeature("transaction.version", version, type);
     }
 
     @Override
@@ -164,8 +153,7 @@ public final class TransactionWorkload implements Workload {
     public void drain() throws Exception {
         world.await("the transactional producers", () -> producers.stream().noneMatch(SimProcess::isAlive));
         for (String id : IDS) {
-            SimProcess last = world.spawn(id + "-last", () -> commitOnce(id));
-            world.await("a commit by " + id, () -> !last.isAlive());
+            world.run(id + "-last", "a commit by " + id, () -> commitOnce(id));
         }
         world.await("all transactions to end", () -> {
             var listing = cluster.admin().listTransactions().all();
@@ -179,9 +167,7 @@ public final class TransactionWorkload implements Workload {
     @Override
     public void verify() throws Exception {
         Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-        cluster.ledger.shared().stream()
-                .flatMap(TopicHistory::topicPartitions)
-                .forEach(partition -> ends.put(partition, OffsetSpec.latest()));
+        cluster.ledger.sharedPartitions().forEach(partition -> ends.put(partition, OffsetSpec.latest()));
         world.await("the last stable offsets to reach the high watermarks", () -> {
             var all = cluster.admin().listOffsets(ends).all();
             var stable = cluster.admin()

@@ -1,10 +1,9 @@
 package io.braid.simulation.coordinators;
 
 import io.braid.client.MemberOffsets;
-import io.braid.client.producer.Producer;
-import io.braid.client.producer.Serializer;
 import io.braid.client.producer.TransactionalProducer;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
@@ -21,12 +20,11 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** A transactional producer of Braid or kafka-clients, which enters its records and outcomes in the ledger. */
-final class Transactor {
+final class Transactor extends Actor {
     static final int TIMEOUT_MS = 3_000;
 
     Consumer<KafkaException> onFailure = failure -> {};
 
-    private final Cluster cluster;
     private final String name;
     private final SeededRandom random;
     private final Client client;
@@ -42,15 +40,14 @@ final class Transactor {
             Runnable abort) {}
 
     Transactor(Cluster cluster, String id, SeededRandom random) {
-        this.cluster = cluster;
+        super(cluster);
         this.random = random;
-        name = SimProcess.current().name() + "@" + cluster.world.nowMs();
+        name = SimProcess.current().name() + "@" + world.nowMs();
         client = random.oneIn(3) ? kafka(id) : braid(id);
     }
 
     private Client braid(String id) {
-        TransactionalProducer<String, String> producer = Producer.builder(
-                        cluster.bootstrap(), Serializer.string(), Serializer.string())
+        TransactionalProducer<String, String> producer = Cluster.braidProducer(cluster.bootstrap())
                 .transactionTimeout(Duration.ofMillis(TIMEOUT_MS))
                 .buildTransactional(id);
         Consumer<Write> send = write -> producer.send(
@@ -63,7 +60,7 @@ final class Transactor {
     }) // No consumer supplies the metadata, and a callback has the result.
     private Client kafka(String id) {
         KafkaProducer<String, String> producer =
-                cluster.kafkaProducer("transactional.id", id, "transaction.timeout.ms", TIMEOUT_MS);
+                cluster.kafkaProducer("transactional.id=" + id, "transaction.timeout.ms=" + TIMEOUT_MS);
         producer.initTransactions();
         return new Client(
                 producer::beginTransaction,
@@ -81,7 +78,7 @@ final class Transactor {
     }
 
     boolean transact(SimProcess.Task body, boolean commits) throws Exception {
-        beganMs = cluster.world.nowMs();
+        beganMs = world.nowMs();
         client.begin.run();
         decision = new AtomicReference<>(Decision.OPEN);
         try {
@@ -90,29 +87,29 @@ final class Transactor {
                 decision.set(Decision.UNKNOWN);
                 client.commit.run();
                 decision.set(Decision.COMMITTED);
-                cluster.world.log("committed");
-                cluster.world.tally.count("transactions committed");
+                world.log("committed");
+                world.tally.count("transactions committed");
                 return true;
             }
         } catch (KafkaException e) {
-            cluster.world.log("the transaction failed: " + e);
+            world.log("the transaction failed: " + e);
             onFailure.accept(e);
         }
         decision.compareAndSet(Decision.OPEN, Decision.ABORTED);
         client.abort.run();
-        cluster.world.check(
+        world.check(
                 decision.getAndSet(Decision.ABORTED) != Decision.COMMITTED,
                 "transactions are atomic",
                 () -> name + " aborted a transaction that a consumer has read");
         mayHaveTimedOut();
-        cluster.world.log("aborted");
-        cluster.world.tally.count("transactions aborted");
+        world.log("aborted");
+        world.tally.count("transactions aborted");
         return false;
     }
 
     /** Returns whether this or an earlier transaction has lasted so long that the coordinator may have aborted it. */
     boolean mayHaveTimedOut() {
-        timedOut |= cluster.world.nowMs() - beganMs >= TIMEOUT_MS * 9 / 10;
+        timedOut |= world.nowMs() - beganMs >= TIMEOUT_MS * 9 / 10;
         return timedOut;
     }
 

@@ -44,6 +44,11 @@ public final class SimDisk {
         FSYNC
     }
 
+    /** Delays an access. An interrupt ends the delay, and stays pending. */
+    public interface Latency {
+        void before(Access access) throws InterruptedException;
+    }
+
     final SimDirectory root = new SimDirectory();
     private final RandomGenerator random;
     private final Consumer<String> trace;
@@ -56,7 +61,7 @@ public final class SimDisk {
     private ReadFault readFault;
     private int readsLeft;
     private boolean mappable;
-    private Consumer<Access> latency = access -> {};
+    private Latency latency = access -> {};
     private Runnable onKilled = () -> {};
 
     /** Creates an empty disk, which describes each change to {@code trace}. */
@@ -112,7 +117,7 @@ public final class SimDisk {
     }
 
     /** Sets a callback that runs before each access. It may sleep while other threads use the disk or kill the process. */
-    public void useLatency(Consumer<Access> callback) {
+    public void useLatency(Latency callback) {
         latency = callback;
     }
 
@@ -182,7 +187,11 @@ public final class SimDisk {
     }
 
     void await(Access access) {
-        latency.accept(access);
+        try {
+            latency.before(access);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Applies a due read fault to the bytes that a read is about to return. */

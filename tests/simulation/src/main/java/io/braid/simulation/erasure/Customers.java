@@ -2,11 +2,10 @@ package io.braid.simulation.erasure;
 
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
-import io.braid.simulation.topics.TopicClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +19,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 
 /** Writes the records that erasures remove or must spare, and reads them back. */
-final class Customers {
+final class Customers extends Actor {
     static final String PREFIX = "customers.";
     static final String ORDERS = PREFIX + "orders";
     static final String PROFILES = PREFIX + "profiles";
@@ -33,36 +32,27 @@ final class Customers {
 
     final List<MarkedRecord> records = new ArrayList<>();
 
-    private final Cluster cluster;
-    private final World world;
     private final SeededRandom random;
     private final List<String> keys = new ArrayList<>();
     private final List<SimProcess> writers = new ArrayList<>();
 
     Customers(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         random = world.random("customers");
         Stream.generate(() -> Markers.next(random)).limit(KEYS).forEach(keys::add);
     }
 
     void start() throws Exception {
-        TopicClient client = new TopicClient(cluster);
         // The search decompresses only zstd, so no other codec may become the topics' default.
-        client.create(
-                ORDERS, 3, Map.of("compression.type", "producer", "key.index", Boolean.toString(random.oneIn(2))));
-        client.create(
+        cluster.topics.create(ORDERS, 3, "compression.type=producer", "key.index=" + random.oneIn(2));
+        cluster.topics.create(
                 PROFILES,
                 2,
-                Map.of(
-                        "compression.type",
-                        "producer",
-                        "cleanup.policy",
-                        "compact",
-                        "max.compaction.lag.ms",
-                        random.pick(List.of("3000", "3600000"))));
+                "compression.type=producer",
+                "cleanup.policy=compact",
+                "max.compaction.lag.ms=" + random.pick(List.of("3000", "3600000")));
         for (String topic : IDLE) {
-            client.create(topic, 1, Map.of("compression.type", "producer"));
+            cluster.topics.create(topic, 1, "compression.type=producer");
         }
         writers.add(world.spawn("customer-writer", this::write));
         world.await("the records of the idle topics", () -> records.stream()
@@ -78,7 +68,7 @@ final class Customers {
 
     private void write() throws InterruptedException {
         try (KafkaProducer<String, String> producer =
-                cluster.kafkaProducer("compression.type", random.pick(List.of("none", "zstd")))) {
+                cluster.kafkaProducer("compression.type=" + random.pick(List.of("none", "zstd")))) {
             IDLE.forEach(topic -> decide(send(producer, topic), Write.Decision.COMMITTED));
             producer.flush();
             while (world.isWriting()) {
@@ -92,7 +82,7 @@ final class Customers {
     private void transact() throws InterruptedException {
         while (world.isWriting()) {
             KafkaProducer<String, String> producer = cluster.kafkaProducer(
-                    "transactional.id", "customers", "transaction.timeout.ms", TRANSACTION_TIMEOUT_MS);
+                    "transactional.id=customers", "transaction.timeout.ms=" + TRANSACTION_TIMEOUT_MS);
             try {
                 producer.initTransactions();
                 while (world.isWriting()) {
@@ -162,14 +152,14 @@ final class Customers {
 
     /** Reads the remaining topics of the cluster or its standby with {@code read_committed}. */
     void verify(Cluster site) throws Exception {
-        TopicClient client = new TopicClient(site);
-        client.awaitReads(() -> {
+
+        site.topics.awaitReads(() -> {
             List<String> topics = site.image().topicsWithPrefix(PREFIX).stream()
                     .map(TopicImage::name)
                     .sorted()
                     .toList();
             Map<String, Long> offsets = new HashMap<>();
-            for (ConsumerRecord<String, String> read : client.read(topics, IsolationLevel.READ_COMMITTED)) {
+            for (ConsumerRecord<String, String> read : site.topics.read(topics, IsolationLevel.READ_COMMITTED)) {
                 world.check(
                         offsets.put(read.value(), read.offset()) == null,
                         "a retry after an erasure is stored once",

@@ -79,7 +79,7 @@ public final class ErasureBugs {
     private static void ignoreHolds(Cluster cluster) {
         for (String method : List.of("archiveObstacle", "pointObstacle")) {
             Probes.around(RULES + method, call -> {
-                Object store = Probes.read(call.self(), "store", Optional.class).orElseThrow();
+                Object store = call.field("store", Optional.class).orElseThrow();
                 return Probes.read(store, "index", PointIndex.class).holds().isEmpty() ? call.proceed() : "";
             });
         }
@@ -88,7 +88,7 @@ public final class ErasureBugs {
     @SuppressWarnings("unchecked") // the type of the probed method's parameter
     private static Object reportStableOffsets(Probes.Call call) throws Throwable {
         ObjIntConsumer<PartitionSnapshot> receiver = call.argument(ObjIntConsumer.class);
-        call.arguments()[1] = (ObjIntConsumer<PartitionSnapshot>) (real, index) -> receiver.accept(
+        return call.proceedWith(1, (ObjIntConsumer<PartitionSnapshot>) (real, index) -> receiver.accept(
                 new PartitionSnapshot(
                         real.error(),
                         real.leaderEpoch(),
@@ -99,7 +99,6 @@ public final class ErasureBugs {
                         real.settled(),
                         real.leads(),
                         real.view()),
-                index);
-        return call.proceed();
+                index));
     }
 }

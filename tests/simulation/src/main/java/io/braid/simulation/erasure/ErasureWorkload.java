@@ -7,11 +7,11 @@ import io.braid.image.ErasureStep;
 import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Erases keys, topics and prefixes, and searches all files and objects as soon as a receipt reports completion. */
-public final class ErasureWorkload implements Workload {
+public final class ErasureWorkload extends Actor implements Workload {
 
     private static final long POLL_MS = 50;
     private static final long MAX_OFFLINE_MS = 20_000;
@@ -33,8 +33,6 @@ public final class ErasureWorkload implements Workload {
     /** Enough for the checks that would complete a receipt. */
     private static final long RECEIPT_MS = 3_000;
 
-    private final Cluster cluster;
-    private final World world;
     private final Customers customers;
     private final Optional<Standby> standby;
     private final Optional<RejectingWorker> worker;
@@ -44,8 +42,7 @@ public final class ErasureWorkload implements Workload {
     private int requesting;
 
     public ErasureWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         customers = new Customers(cluster);
         SeededRandom random = world.random("erasure");
         // The probes of mirroring would also affect this link.

@@ -2,10 +2,9 @@ package io.braid.simulation.erasure;
 
 import io.braid.image.TopicImage;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.topics.TopicClient;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,34 +28,27 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Rejects the customers' records, so that a queue copies them to a dead-letter topic. */
-final class RejectingWorker {
+final class RejectingWorker extends Actor {
     private static final String GROUP = "customers.worker";
     private static final String TOPIC = "dlq.customers";
     private static final long DELAY_MS = 4_000;
     private static final long POLL_MS = 100;
 
-    private final Cluster cluster;
-    private final World world;
     private final Customers customers;
     private final Set<MarkedRecord> stored = new LinkedHashSet<>();
     private final List<MarkedRecord> delayed = new ArrayList<>();
     private int delaying;
 
     RejectingWorker(Cluster cluster, Customers customers) {
-        this.cluster = cluster;
+        super(cluster);
         this.customers = customers;
-        world = cluster.world;
         Probes.around(
                 "io.braid.broker.queue.deadletter.DeadLetterProducer.send",
                 call -> call.argument(TopicImage.class).name().equals(TOPIC) ? send(call) : call.proceed());
     }
 
     void start() throws Exception {
-        new TopicClient(cluster)
-                .create(
-                        TOPIC,
-                        1,
-                        Map.of("errors.deadletterqueue.group.enable", "true", "compression.type", "producer"));
+        cluster.topics.create(TOPIC, 1, "errors.deadletterqueue.group.enable=true", "compression.type=producer");
         Map<String, String> settings = Map.of(
                 "share.auto.offset.reset",
                 "earliest",
@@ -71,7 +63,7 @@ final class RejectingWorker {
 
     private void reject() throws InterruptedException {
         Map<String, Object> settings =
-                cluster.clientSettings("group.id", GROUP, "share.acknowledgement.mode", "explicit");
+                cluster.clientSettings("group.id=" + GROUP, "share.acknowledgement.mode=explicit");
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             // The letters of an erased topic are recognized by their timestamps, which requires similar clocks.
             consumer.subscribe(
@@ -140,9 +132,8 @@ final class RejectingWorker {
                 .filter(record -> record.removable)
                 .map(record -> record.key)
                 .collect(Collectors.toSet());
-        TopicClient client = new TopicClient(cluster);
-        client.awaitReads(() -> {
-            Set<String> values = client.read(List.of(TOPIC)).stream()
+        cluster.topics.awaitReads(() -> {
+            Set<String> values = cluster.topics.read(List.of(TOPIC)).stream()
                     .map(ConsumerRecord::value)
                     .collect(Collectors.toSet());
             return stored.stream()

@@ -1,19 +1,18 @@
 package io.braid.simulation.faults;
 
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import java.util.List;
 
 /** Steps the nodes' wall clocks forward and backward. The checks of all other features must still hold. */
-public final class ClockJumps implements Workload {
+public final class ClockJumps extends Actor implements Workload {
     public static final long MAX_ERROR_MS = 10_000;
 
-    private final Cluster cluster;
-
     public ClockJumps(Cluster cluster) {
-        this.cluster = cluster;
+        super(cluster);
     }
 
     @Override
@@ -21,8 +20,8 @@ public final class ClockJumps implements Workload {
         return List.of(new Action("step a clock", 100, random -> {
             Machine machine = random.pick(cluster.machines);
             long errorMs = random.between(-MAX_ERROR_MS, MAX_ERROR_MS);
-            cluster.world.log("the wall clock of " + machine + " is off by " + errorMs + " ms");
-            cluster.world.tally.count("clock jumps");
+            world.log("the wall clock of " + machine + " is off by " + errorMs + " ms");
+            world.tally.count("clock jumps");
             machine.clock.wallError(errorMs);
         }));
     }

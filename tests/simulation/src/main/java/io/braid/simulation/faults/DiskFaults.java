@@ -8,6 +8,7 @@ import io.braid.log.write.FlushMark;
 import io.braid.log.write.SegmentWriter;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
@@ -23,19 +24,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Slow, full, failing, corrupt and replaced disks. The operator repairs each as the manual describes. */
-public final class DiskFaults implements Workload {
+public final class DiskFaults extends Actor implements Workload {
     /** The threads that read data which a node verifies and can obtain again. Consumers verify their own reads. */
     private static final Pattern VERIFIED_READERS = Pattern.compile("braid-(state|replica)-reader.*");
 
-    private final Cluster cluster;
     private final List<String> directories;
 
     public DiskFaults(Cluster cluster) {
-        this.cluster = cluster;
-        directories = cluster.world.random("disks").oneIn(3) ? List.of("/data", "/data2") : List.of("/data");
+        super(cluster);
+        directories = world.random("disks").oneIn(3) ? List.of("/data", "/data2") : List.of("/data");
         cluster.set("log.dirs=" + String.join(",", directories));
-        cluster.set(
-                "slow.disk.threshold.ms=" + cluster.world.random("slow disks").pick(List.of(50, 100, 200)));
+        cluster.set("slow.disk.threshold.ms=" + world.random("slow disks").pick(List.of(50, 100, 200)));
     }
 
     @Override
@@ -77,19 +76,15 @@ public final class DiskFaults implements Workload {
 
     @Override
     public void verify() throws Exception {
-        cluster.world.await("the end of all demotions", () -> cluster.image().brokers().stream()
+        world.await("the end of all demotions", () -> cluster.image().brokers().stream()
                 .noneMatch(BrokerImage::demoted));
     }
 
     private static SimProcess.Task slowDown(Machine machine, SeededRandom random) {
         long maxMs = random.pick(List.of(2, 20, 200));
         machine.disk.useLatency(access -> {
-            try {
-                if (access == SimDisk.Access.FSYNC || random.oneIn(4)) {
-                    Thread.sleep(random.between(1, maxMs));
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            if (access == SimDisk.Access.FSYNC || random.oneIn(4)) {
+                Thread.sleep(random.between(1, maxMs));
             }
         });
         return () -> repair(machine);
@@ -100,12 +95,8 @@ public final class DiskFaults implements Workload {
         boolean everything = random.oneIn(2);
         AtomicBoolean hangs = new AtomicBoolean(true);
         machine.disk.useLatency(access -> {
-            try {
-                while (hangs.get() && (everything || access == SimDisk.Access.FSYNC)) {
-                    Thread.sleep(20);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            while (hangs.get() && (everything || access == SimDisk.Access.FSYNC)) {
+                Thread.sleep(20);
             }
         });
         return () -> {
@@ -117,8 +108,7 @@ public final class DiskFaults implements Workload {
     /** Leaves little space now, or none in the middle of an operation that has already checked for space. */
     private static SimProcess.Task fill(Machine machine, SeededRandom random) {
         if (random.oneIn(3)) {
-            machine.kill();
-            machine.start();
+            machine.restart();
         }
         if (random.oneIn(2)) {
             machine.disk.fill(random.below(400_000));
@@ -131,8 +121,7 @@ public final class DiskFaults implements Workload {
     /** Strikes a node that is running, shutting down or recovering. */
     static SimProcess.Task killDuringChange(Machine machine, SeededRandom random) throws Exception {
         if (random.oneIn(3)) {
-            machine.kill();
-            machine.start();
+            machine.restart();
         }
         machine.disk.strikeAfter(random.below(60), SimDisk.Fault.KILL);
         if (machine.isServing() && random.oneIn(2)) {
@@ -169,11 +158,15 @@ public final class DiskFaults implements Workload {
                 machine.disk.mount(),
                 random.pick(List.of("checkpoint-.*", "state-.*", ".*\\.idx", "forced|log.properties")));
         for (Path file : files.stream().filter(each -> !random.oneIn(3)).toList()) {
-            cluster.world.log("corrupt " + file);
-            machine.disk.corrupt(file);
-            machine.corruptShards.add(shardOf(file));
+            corrupt(machine, file);
         }
         return machine::start;
+    }
+
+    private void corrupt(Machine machine, Path file) throws IOException {
+        world.log("corrupt " + file);
+        machine.disk.corrupt(file);
+        machine.corruptShards.add(shardOf(file));
     }
 
     /** Cuts each active segment before its flushed position, like a disk that ignores fsync. */
@@ -183,8 +176,7 @@ public final class DiskFaults implements Workload {
             if (LogPosition.position(mark) > 0
                     && file.equals(SegmentWriter.cycleFile(file.getParent(), LogPosition.segment(mark)))) {
                 long size = random.between(0, LogPosition.position(mark) - EntryHeader.SIZE);
-                cluster.world.log(
-                        "cut " + file + " to " + size + " of " + LogPosition.position(mark) + " flushed bytes");
+                world.log("cut " + file + " to " + size + " of " + LogPosition.position(mark) + " flushed bytes");
                 DurableFiles.truncate(file, size);
                 machine.corruptShards.add(shardOf(file));
             }
@@ -193,8 +185,7 @@ public final class DiskFaults implements Workload {
         if (random.oneIn(2)) {
             // The node may die after its recovery has found the loss, but before it has left the ISR.
             Thread.sleep(random.between(1, 30));
-            machine.kill();
-            machine.start();
+            machine.restart();
         }
         return machine::start;
     }
@@ -222,15 +213,13 @@ public final class DiskFaults implements Workload {
         }
         for (Path file : find(machine.disk.mount(), ".*\\.log")) {
             if (random.oneIn(3)) {
-                cluster.world.log("corrupt " + file);
-                machine.disk.corrupt(file);
-                machine.corruptShards.add(shardOf(file));
+                corrupt(machine, file);
             }
         }
         machine.start();
         Thread.sleep(random.between(500, 4_000));
         return () -> {
-            cluster.world.await("other copies of the shards of " + machine, () -> {
+            world.await("other copies of the shards of " + machine, () -> {
                 machine.start();
                 return cluster.copies.admit(machine, Copies.Loss.EVERYTHING);
             });

@@ -2,10 +2,10 @@ package io.braid.simulation.faults;
 
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.net.Host;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 
 /** Faults that a cluster must survive without losing a record. Each ends by itself. */
-public final class MachineFaults implements Workload {
+public final class MachineFaults extends Actor implements Workload {
     private static final List<String> THREADS = List.of(
             "braid-shard",
             "braid-image",
@@ -24,12 +24,8 @@ public final class MachineFaults implements Workload {
             "braid-flush");
     private static final long SESSION_TIMEOUT_MS = 3_000;
 
-    private final Cluster cluster;
-    private final World world;
-
     public MachineFaults(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
     }
 
     @Override
@@ -90,9 +86,7 @@ public final class MachineFaults implements Workload {
 
     /** Separates a node from its peers until they replace it. Clients still reach it, so its logs diverge. */
     private SimProcess.Task partition(Machine machine, SeededRandom random) throws InterruptedException {
-        List<Host> peers = cluster.machines.stream().map(peer -> peer.host).toList();
-        SimProcess.Task reconnect = cut((from, to) ->
-                (from == machine.host && peers.contains(to)) || (to == machine.host && peers.contains(from)));
+        Runnable reconnect = cluster.isolate(machine);
         Thread.sleep(SESSION_TIMEOUT_MS);
         return () -> {
             if (random.oneIn(4)) {
@@ -178,8 +172,7 @@ public final class MachineFaults implements Workload {
         if (random.oneIn(3)) {
             // The node may die after its recovery has found the loss, but before it has left the ISR.
             Thread.sleep(random.between(1, 30));
-            machine.kill();
-            machine.start();
+            machine.restart();
         }
         return () -> restart(victims, machine);
     }

@@ -3,19 +3,17 @@ package io.braid.simulation.faults;
 import io.braid.image.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.List;
 
 /** Turns faults into actions. The seed decides how many machines they may affect at the same time. */
-public final class Outages {
+public final class Outages extends Actor {
     private static final long SETTLE_MS = 200;
     private static final int SETTLE_ATTEMPTS = 25;
 
-    private final Cluster cluster;
-    private final World world;
     private final int maxStruck;
 
     /** Starts a fault, and returns its repair. A fault that destroys data must first consult {@link Cluster#copies}. */
@@ -24,8 +22,7 @@ public final class Outages {
     }
 
     public Outages(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         maxStruck = world.random("overlap").pick(List.of(1, 2, 2, 3));
     }
 

@@ -6,8 +6,6 @@ import io.braid.protocol.keys.KeyQuery;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
-import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.topics.TopicClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -56,14 +54,14 @@ public record KeyAudit(Cluster cluster) {
         List<Object> leaders = leaders(topics);
         Set<KeyedWrite> kept = scan(topics);
         long fromUs = world.timeline.nowUs();
-        SimProcess reader = world.spawn("key-auditor", () -> {
+        world.run("key-auditor", "the final reads by key", () -> {
             SeededRandom random = world.random("key audit");
             KeyClient client = new KeyClient(cluster.bootstrap(), topics, random);
             for (KeyedTopic topic : topics) {
                 read(client, topic, random);
             }
         });
-        world.await("the final reads by key", () -> !reader.isAlive());
+
         long untilUs = world.timeline.nowUs();
         kept.retainAll(scan(topics));
         // Each replica compacts separately, so a new leader may have other records.
@@ -118,18 +116,12 @@ public record KeyAudit(Cluster cluster) {
         Set<KeyedWrite> found = new HashSet<>();
         cluster.world.spawn("key-scanner", () -> {
             var consumer = cluster.kafkaConsumer(
-                    "auto.offset.reset",
-                    "earliest",
-                    "isolation.level",
-                    "read_committed",
-                    "fetch.max.wait.ms",
-                    100,
-                    "request.timeout.ms",
-                    5_000,
-                    "default.api.timeout.ms",
-                    150_000,
-                    "allow.auto.create.topics",
-                    false);
+                    "auto.offset.reset=earliest",
+                    "isolation.level=read_committed",
+                    "fetch.max.wait.ms=100",
+                    "request.timeout.ms=5000",
+                    "default.api.timeout.ms=150000",
+                    "allow.auto.create.topics=false");
             consumer.assign(List.copyOf(ends.keySet()));
             while (!ends.isEmpty()) {
                 for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
@@ -169,7 +161,7 @@ public record KeyAudit(Cluster cluster) {
 
     private Map<TopicPartition, Long> offsets(List<KeyedTopic> topics, OffsetSpec spec) throws Exception {
         Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
-        topics.forEach(topic -> new TopicClient(cluster).partitions(topic.name).forEach(at -> wanted.put(at, spec)));
+        topics.forEach(topic -> cluster.topics.partitions(topic.name).forEach(at -> wanted.put(at, spec)));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         cluster.world.await("the offsets of the indexed topics", () -> {
             var listed = cluster.admin().listOffsets(wanted).all();

@@ -10,7 +10,6 @@ import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
-import io.braid.client.producer.Serializer;
 import io.braid.client.producer.TransactionalProducer;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPartitioner;
@@ -19,8 +18,8 @@ import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.keys.KeyedWrite.Transaction;
 import io.braid.simulation.ledger.Write.Decision;
 import io.braid.simulation.records.GatewayWorkload;
@@ -39,13 +38,11 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
 /** The clients of the keyed topics. In each round, all of them use the same topic, and mostly the same key. */
-final class KeyLoad {
+final class KeyLoad extends Actor {
     private static final List<String> KEYS = List.of("", "a", "b", "ab", "\u00e4/" + "long".repeat(20));
     private static final int ROUND_MS = 300;
     private static final Duration DELIVERY = Duration.ofSeconds(10);
 
-    private final Cluster cluster;
-    private final World world;
     private final List<KeyedTopic> topics;
     private final String name;
     private final SeededRandom random;
@@ -61,10 +58,9 @@ final class KeyLoad {
 
     /** @param topics all topics so far, including deleted ones */
     KeyLoad(Cluster cluster, List<KeyedTopic> topics, String name) {
-        this.cluster = cluster;
+        super(cluster);
         this.topics = topics;
         this.name = name;
-        world = cluster.world;
         random = world.random(name);
         bootstrap = world.has("gateways") && random.oneIn(3) ? GatewayWorkload.bootstrap(cluster) : cluster.bootstrap();
     }
@@ -131,18 +127,12 @@ final class KeyLoad {
     /** Writes with Kafka's producer, whose partitioner often disagrees with the topic's and with other producers. */
     void keepWritingWithKafka() throws Exception {
         var producer = cluster.kafkaProducer(
-                "bootstrap.servers",
-                bootstrap,
-                "compression.type",
-                random.pick(List.of("none", "gzip", "lz4", "snappy", "zstd")),
-                "batch.size",
-                1 << 18,
-                "max.block.ms",
-                3_000,
-                "request.timeout.ms",
-                3_000,
-                "delivery.timeout.ms",
-                (int) DELIVERY.toMillis());
+                "bootstrap.servers=" + bootstrap,
+                "compression.type=" + random.pick(List.of("none", "gzip", "lz4", "snappy", "zstd")),
+                "batch.size=" + (1 << 18),
+                "max.block.ms=3000",
+                "request.timeout.ms=3000",
+                "delivery.timeout.ms=" + DELIVERY.toMillis());
         repeat(50, true, (topic, key) -> {
             KeyPlacement placement = topic.image().keyPlacement();
             if (!placement.hasHomes() || random.oneIn(4)) {
@@ -183,7 +173,7 @@ final class KeyLoad {
     }
 
     private ProducerBuilder<String, String> producer() {
-        return Producer.builder(bootstrap, Serializer.string(), Serializer.string())
+        return Cluster.braidProducer(bootstrap)
                 .client(client -> client.requestTimeout(KeyClient.TIMEOUT))
                 .deliveryTimeout(DELIVERY)
                 .maxBlock(KeyClient.TIMEOUT)

@@ -13,18 +13,16 @@ import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
-import io.braid.simulation.net.Host;
-import io.braid.simulation.topics.TopicClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +36,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Reads and appends by key while an operator changes the topics, and indexes the shared topics. */
-public final class KeyWorkload implements Workload {
+public final class KeyWorkload extends Actor implements Workload {
     public static final List<Bug> BUGS = List.of(
             new Bug(
                     "key-index-lags",
@@ -60,9 +58,6 @@ public final class KeyWorkload implements Workload {
     static final List<KeyPartitioner> PARTITIONERS =
             List.of(KeyPartitioner.MURMUR2, KeyPartitioner.CRC32, KeyPartitioner.FNV1A);
 
-    private final Cluster cluster;
-    private final World world;
-    private final TopicClient client;
     private final KeyAudit audit;
     private final Requests requests = new Requests();
 
@@ -73,36 +68,25 @@ public final class KeyWorkload implements Workload {
     private final List<SimProcess> clients = new ArrayList<>();
 
     public KeyWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
-        client = new TopicClient(cluster);
+        super(cluster);
         audit = new KeyAudit(cluster);
         forceRarePaths(world.random("key paths"));
-        Probes.around("io.braid.broker.shard.ShardRetention.limit", call -> {
-            List<?> advances = (List<?>) call.proceed();
-            if (cluster.caller().isPresent()) {
-                advances.forEach(advance -> onExpired((LogStartAdvance) advance));
-            }
-            return advances;
-        });
+        cluster.probes.after("broker.shard.ShardRetention.limit", (machine, call, advances) -> ((List<?>) advances)
+                .forEach(advance -> onExpired((LogStartAdvance) advance)));
     }
 
     /** Forces hash collisions, background builds, reads that reach their work limit, and reads that ask the followers. */
     private static void forceRarePaths(SeededRandom random) {
         if (random.oneIn(3)) {
-            Probes.around("io.braid.log.keys.OpenIndex.create", call -> {
-                call.arguments()[2] = 3;
-                return call.proceed();
-            });
+            Probes.around("io.braid.log.keys.OpenIndex.create", call -> call.proceedWith(2, 3));
         }
         if (random.oneIn(3)) {
             Probes.skip("io.braid.log.keys.KeyIndex.tryBuild", false);
         }
         if (random.oneIn(3)) {
-            Probes.around("io.braid.broker.keyread.ReadWork.spend", call -> {
-                call.arguments()[0] = (Long) call.arguments()[0] * 500;
-                return call.proceed();
-            });
+            Probes.around(
+                    "io.braid.broker.keyread.ReadWork.spend",
+                    call -> call.proceedWith(0, (Long) call.arguments()[0] * 500));
         }
         if (random.oneIn(6)) {
             Probes.skip("io.braid.broker.BrokerContext.isRecent", false);
@@ -129,10 +113,10 @@ public final class KeyWorkload implements Workload {
     @Override
     public void start() throws Exception {
         SeededRandom random = world.random("keys");
-        client.set("keyed.*", "auto.create.topics.enable", false);
-        client.set("keyed.e*", INDEX, true);
+        cluster.topics.set("keyed.*", "auto.create.topics.enable", false);
+        cluster.topics.set("keyed.e*", INDEX, true);
         for (TopicHistory shared : cluster.ledger.shared()) {
-            client.set(shared.name, INDEX, true);
+            cluster.topics.set(shared.name, INDEX, true);
         }
         for (String name : TOPICS) {
             create(name, random);
@@ -153,25 +137,18 @@ public final class KeyWorkload implements Workload {
     }
 
     private void create(String name, SeededRandom random) throws Exception {
-        Map<String, String> configs = new TreeMap<>(Map.of("segment.ms", "1000"));
+        List<String> configs = new ArrayList<>(List.of("segment.ms=1000"));
         if (name.equals(COMPACTED)) {
-            configs.putAll(Map.of(
-                    INDEX,
-                    "true",
-                    "cleanup.policy",
-                    "compact",
-                    "delete.retention.ms",
-                    "1000",
-                    "max.compaction.lag.ms",
-                    "3000"));
+            configs.add("key.index=true cleanup.policy=compact delete.retention.ms=1000 max.compaction.lag.ms=3000");
         } else if (name.equals(EXPIRING)) {
-            configs.put("retention.ms", Long.toString(random.between(2_000, 10_000)));
+            configs.add("retention.ms=" + random.between(2_000, 10_000));
         }
         if (random.nextBoolean()) {
-            configs.put(KeyPartitioner.CONFIG, random.pick(PARTITIONERS).value());
+            configs.add(KeyPartitioner.CONFIG + "=" + random.pick(PARTITIONERS).value());
         }
         // A read of more than 32 partitions first asks the indexes for the key's partitions.
-        TopicImage image = client.create(name, random.pick(List.of(1, 1, 2, 3, 4, 34)), configs);
+        TopicImage image =
+                cluster.topics.create(name, random.pick(List.of(1, 1, 2, 3, 4, 34)), String.join(" ", configs));
         KeyedTopic topic = new KeyedTopic(cluster, image, true);
         topics.add(topic);
         current.put(name, topic);
@@ -191,9 +168,9 @@ public final class KeyWorkload implements Workload {
 
     private void toggleIndex(SeededRandom random) throws InterruptedException {
         String name = random.oneIn(4) ? "keyed.e*" : random.pick(TOPICS);
-        client.set(name, INDEX, false);
+        cluster.topics.set(name, INDEX, false);
         Thread.sleep(random.below(random.oneIn(3) ? 6_000 : 500));
-        client.set(name, INDEX, true);
+        cluster.topics.set(name, INDEX, true);
     }
 
     /** Replaces the partitioner, or removes it for a while, and then often adds partitions. */
@@ -212,7 +189,8 @@ public final class KeyWorkload implements Workload {
             }
             Thread.sleep(random.below(3_000));
         }
-        client.set(name, KeyPartitioner.CONFIG, random.pick(PARTITIONERS).value());
+        cluster.topics.set(
+                name, KeyPartitioner.CONFIG, random.pick(PARTITIONERS).value());
     }
 
     private void deleteRecords(SeededRandom random) throws InterruptedException {
@@ -237,7 +215,7 @@ public final class KeyWorkload implements Workload {
             topic.writable = false;
             world.await("the writers of " + topic.name, () -> topic.writers == 0);
             audit.scan(List.of(topic));
-            client.delete(topic.name, id -> {});
+            cluster.topics.delete(topic.name, id -> {});
             create(topic.name, random);
             world.tally.count("keyed topics re-created");
         }
@@ -263,9 +241,7 @@ public final class KeyWorkload implements Workload {
 
     /** Cuts a broker off from its peers, and reads from it as an HTTP client would, which knows no other broker. */
     private SimProcess.Task readFromIsolated(Machine machine, SeededRandom random) throws InterruptedException {
-        List<Host> peers = cluster.machines.stream().map(peer -> peer.host).toList();
-        Runnable reconnect = world.network.cut((from, to) ->
-                (from == machine.host && peers.contains(to)) || (to == machine.host && peers.contains(from)));
+        Runnable reconnect = cluster.isolate(machine);
         Thread.sleep(3_500); // Exceeds broker.session.timeout.ms.
         for (KeyedTopic topic : List.copyOf(current.values())) {
             Optional<Integer> partition = Lag.of(topic).deposed().stream().findFirst();
@@ -315,7 +291,7 @@ public final class KeyWorkload implements Workload {
         for (KeyedTopic topic : current.values()) {
             world.await(
                     "the index of " + topic.name,
-                    () -> audit.isIndexed(topic.image()) || client.set(topic.name, INDEX, true));
+                    () -> audit.isIndexed(topic.image()) || cluster.topics.set(topic.name, INDEX, true));
         }
         List<KeyedTopic> audited = new ArrayList<>(current.values());
         spawn("key-appender-3", load -> load.appendToAll(List.copyOf(current.values())));

@@ -5,6 +5,7 @@ import io.braid.simulation.Tally;
 import io.braid.simulation.Timeline;
 import io.braid.simulation.Violation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 
 /** All writes to a cluster. It checks that each is stored at most once, unchanged, in order and where it was acknowledged. */
 public final class Ledger {
@@ -40,6 +43,19 @@ public final class Ledger {
     /** Returns the shared topics. Their names start with {@code app.}, and they are never deleted. */
     public List<TopicHistory> shared() {
         return shared;
+    }
+
+    public List<String> sharedNames() {
+        return shared.stream().map(topic -> topic.name).toList();
+    }
+
+    public List<TopicPartition> sharedPartitions() {
+        return shared.stream().flatMap(TopicHistory::topicPartitions).toList();
+    }
+
+    /** Returns the records of these topics that every reader must receive. */
+    public Stream<Write> owed(Collection<TopicHistory> topics) {
+        return writes.stream().filter(write -> topics.contains(write.topic) && write.isOwed());
     }
 
     public List<Write> writes() {

@@ -51,11 +51,11 @@ public final class Reader {
                     "a reader skips no record",
                     () -> name + " skipped " + skipped);
         }
-        Write.Decision decision = write.decision.get();
+
         ledger.check(
-                !readCommitted || decision == Write.Decision.COMMITTED || decision == Write.Decision.UNKNOWN,
+                !readCommitted || write.mayBeCommitted(),
                 "read_committed returns only committed records",
-                () -> name + " received " + write + ", whose transaction is " + decision);
+                () -> name + " received " + write + ", whose transaction is " + write.decision.get());
         if (readCommitted) {
             write.onReadCommitted.run();
         }

@@ -1,7 +1,10 @@
 package io.braid.simulation.ledger;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.braid.client.producer.ProducerRecord;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** One record that a client sent. Its value starts with a number that identifies it. */
 public final class Write {
@@ -12,6 +15,9 @@ public final class Write {
         COMMITTED,
         ABORTED
     }
+
+    /** The header that identifies the write of a tombstone. */
+    public static final String TOMBSTONE = "tombstone";
 
     public final int id;
     public final TopicHistory topic;
@@ -39,6 +45,13 @@ public final class Write {
         value = id + ":" + "x".repeat(padding);
     }
 
+    /** Returns the value by which the ledger knows a record. */
+    public static String valueOf(ConsumerRecord<String, String> record) {
+        return record.value() != null
+                ? record.value()
+                : new String(record.headers().lastHeader(TOMBSTONE).value(), UTF_8);
+    }
+
     /** Returns the offset that an acknowledgment or a reader revealed, or -1. */
     public long offset() {
         return offset;
@@ -47,6 +60,11 @@ public final class Write {
     /** Returns whether an error has promised that this record is not stored. */
     public boolean isRejected() {
         return rejected;
+    }
+
+    /** Returns whether the record's transaction has committed, or has ended with an unknown outcome. */
+    public boolean mayBeCommitted() {
+        return decision.get() == Decision.COMMITTED || decision.get() == Decision.UNKNOWN;
     }
 
     /** Returns whether every reader must receive this record. */

@@ -5,6 +5,7 @@ import io.braid.broker.reader.Position;
 import io.braid.broker.reader.Subscription;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.ledger.Reader;
 import io.braid.simulation.ledger.TopicHistory;
@@ -19,8 +20,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
 /** Follows a topic or one of its keys. It stalls, returns pages, and resumes on other nodes with nothing but its positions. */
-final class LiveReader {
-    private final Cluster cluster;
+final class LiveReader extends Actor {
     private final String name;
     private final TopicHistory topic;
     private final Optional<String> key;
@@ -29,14 +29,14 @@ final class LiveReader {
     private final Map<Integer, Position> positions = new TreeMap<>();
 
     LiveReader(Cluster cluster, Nodes nodes, String name, TopicHistory topic, Optional<String> key) {
-        this.cluster = cluster;
+        super(cluster);
         this.name = name;
         this.topic = topic;
         this.key = key;
-        random = cluster.world.random(name);
+        random = world.random(name);
         oracle = new Reader(
                 cluster.ledger, name, true, write -> key.map(write.key::equals).orElse(true));
-        cluster.world.spawn(name, () -> {
+        world.spawn(name, () -> {
             while (true) {
                 nodes.visit(name, random, this::follow);
             }
@@ -51,16 +51,15 @@ final class LiveReader {
         }
         IntStream.range(0, found.get().partitionCount())
                 .forEach(partition -> positions.putIfAbsent(partition, Position.at(0)));
-        long untilMs = cluster.world.nowMs() + random.between(100, 8_000);
+        long untilMs = world.nowMs() + random.between(100, 8_000);
         try (Subscription subscription = visit.call(() -> CompletableFuture.completedFuture(
                 visit.reader().subscribe(Nodes.CALLER, visit.loop(), found.get(), positions, key.map(Utils::utf8))))) {
             // After the faults, a subscription must recover without the help of a reconnect.
-            while (topic.partitions <= positions.size()
-                    && (cluster.world.nowMs() < untilMs || !cluster.world.isWriting())) {
+            while (topic.partitions <= positions.size() && (world.nowMs() < untilMs || !world.isWriting())) {
                 Optional<Page> page = visit.call(() -> subscription.next(1_000));
                 boolean rejects = page.isPresent() && random.oneIn(20);
                 page.filter(any -> !rejects).ifPresent(this::onPage);
-                if (cluster.world.isWriting() && random.oneIn(50)) {
+                if (world.isWriting() && random.oneIn(50)) {
                     Thread.sleep(random.between(1, 1_500));
                 }
                 positions.putAll(visit.call(() -> {
@@ -72,16 +71,15 @@ final class LiveReader {
     }
 
     private void onPage(Page page) {
-        cluster.world.check(
+        world.check(
                 !page.truncated() && (!page.overtaken() || page.from() <= topic.maxLogStart(page.partition())),
                 "only a log start moves a live reader",
                 () -> name + " moved from " + page.requested() + " to " + page.from() + " in " + topic.name + "-"
                         + page.partition());
         for (Record record : page.records()) {
             Write write = oracle.onRecord(topic.name, page.partition(), record.offset(), Utils.utf8(record.value()));
-            cluster.world.check(
-                    key.map(write.key::equals).orElse(true), "a reader receives only its key", write::toString);
-            cluster.world.tally.count("live records received");
+            world.check(key.map(write.key::equals).orElse(true), "a reader receives only its key", write::toString);
+            world.tally.count("live records received");
         }
         positions.put(page.partition(), page.nextPosition());
     }

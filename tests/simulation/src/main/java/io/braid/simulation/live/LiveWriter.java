@@ -6,6 +6,7 @@ import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
@@ -20,8 +21,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** Appends as a named producer, and retries on any node. Concurrent plain appends share its requests, and are never retried. */
-final class LiveWriter {
-    private final Cluster cluster;
+final class LiveWriter extends Actor {
     private final String name;
     private final TopicHistory stream;
     private final SeededRandom random;
@@ -30,12 +30,12 @@ final class LiveWriter {
     private Write pending;
 
     LiveWriter(Cluster cluster, Nodes nodes, String name, TopicHistory stream) {
-        this.cluster = cluster;
+        super(cluster);
         this.name = name;
         this.stream = stream;
-        random = cluster.world.random(name);
-        process = cluster.world.spawn(name, () -> {
-            while (cluster.world.isWriting() || pending != null) {
+        random = world.random(name);
+        process = world.spawn(name, () -> {
+            while (world.isWriting() || pending != null) {
                 nodes.visit(name, random, this::write);
             }
         });
@@ -46,7 +46,7 @@ final class LiveWriter {
         Write named = pending;
         StreamChange change = StreamChange.of(NamedProducer.of(name, 0, acknowledged.size()), null, false);
         boolean stored = visit.call(() -> {
-            for (int left = random.below(4); left > 0 && cluster.world.isWriting(); left--) {
+            for (int left = random.below(4); left > 0 && world.isWriting(); left--) {
                 String writer = name + "-" + cluster.ledger.writes().size(); // separate requests have no order
                 var unused = append(visit, cluster.ledger.newWrite(writer, random), StreamChange.NONE);
             }
@@ -75,11 +75,11 @@ final class LiveWriter {
     private boolean isStored(Write write, PartitionProduceResponse response) {
         Optional<StreamStatus> status = StreamStatus.in(response);
         if (status.isPresent()) {
-            cluster.world.check(
+            world.check(
                     status.get().outcome() == StreamStatus.Outcome.DUPLICATE,
                     "a stream remembers its producers",
                     () -> write + ": " + status.get());
-            cluster.world.tally.count("live retries recognized");
+            world.tally.count("live retries recognized");
             return true;
         }
         if (response.errorCode() != Errors.NONE.code()) {
@@ -90,7 +90,7 @@ final class LiveWriter {
     }
 
     void drain() throws Exception {
-        cluster.world.await(name + " to finish", () -> !process.isAlive());
+        world.await(name + " to finish", () -> !process.isAlive());
     }
 
     /** Describes the records that were acknowledged as duplicates, but that no reader has found. */

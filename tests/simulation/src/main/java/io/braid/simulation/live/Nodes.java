@@ -7,6 +7,7 @@ import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.kernel.SimProcess;
@@ -21,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Runs a client's steps inside a node, as an HTTP connection would. */
-final class Nodes {
+final class Nodes extends Actor {
     static final Caller CALLER = new Caller(
             Principal.ANONYMOUS,
             "HTTP",
@@ -46,10 +47,8 @@ final class Nodes {
         void run(Visit visit) throws Exception;
     }
 
-    private final Cluster cluster;
-
     Nodes(Cluster cluster) {
-        this.cluster = cluster;
+        super(cluster);
         Probes.after("io.braid.broker.ClientListeners.bind", call -> SimProcess.current()
                 .local("listeners", () -> call));
     }
@@ -73,9 +72,9 @@ final class Nodes {
             try {
                 steps.run(visit);
             } catch (TimeoutException e) {
-                cluster.world.log(name + " timed out");
+                world.log(name + " timed out");
             } catch (ExecutionException e) {
-                cluster.world.check(
+                world.check(
                         !machine.isServing(),
                         "a live stream fails only with its node",
                         () -> name + ": " + e.getCause());

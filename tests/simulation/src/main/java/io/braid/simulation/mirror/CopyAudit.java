@@ -7,7 +7,6 @@ import io.braid.log.table.LogTables;
 import io.braid.log.table.ProducerTable;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
@@ -42,19 +41,17 @@ final class CopyAudit {
         this.kind = kind;
         this.discarded = discarded;
         world = standby.world;
-        Probes.after("io.braid.log.table.LogTables.onCopiedBatch", call -> {
-            if (standby.caller().isPresent()) {
-                world.tally.count("batches copied");
-                ProducerTable producers = ((LogTables) call.self()).producers;
-                long copied = BatchHeader.lastOffset(call.argument(ByteBuffer.class), (int) call.arguments()[2]);
-                // Recovery replays compacted segments first, which can hold the batches written after a promotion.
-                producers.forEachCached(
-                        call.argument(Integer.class),
-                        row -> world.check(
-                                producers.lastOffset(row) > copied,
-                                "copies never enter the producer table",
-                                () -> "a mirrored partition has a producer"));
-            }
+        standby.probes.after("log.table.LogTables.onCopiedBatch", (machine, call, result) -> {
+            world.tally.count("batches copied");
+            ProducerTable producers = ((LogTables) call.self()).producers;
+            long copied = BatchHeader.lastOffset(call.argument(ByteBuffer.class), (int) call.arguments()[2]);
+            // Recovery replays compacted segments first, which can hold the batches written after a promotion.
+            producers.forEachCached(
+                    call.argument(Integer.class),
+                    row -> world.check(
+                            producers.lastOffset(row) > copied,
+                            "copies never enter the producer table",
+                            () -> "a mirrored partition has a producer"));
         });
     }
 
@@ -93,13 +90,10 @@ final class CopyAudit {
         log.values().forEach((offset, value) -> {
             if (value != null && !value.equals(Cutovers.LOCAL)) {
                 Write write = original.ledger.onRead(original.name, partition, offset, value);
-                Write.Decision decision = write.decision.get();
+
                 world.check(
                         write.topic == original.history, EXACT, () -> write + " belongs to another topic of that name");
-                world.check(
-                        decision != Write.Decision.OPEN && decision != Write.Decision.ABORTED,
-                        EXACT,
-                        () -> write + " is visible, but " + decision);
+                world.check(write.mayBeCommitted(), EXACT, () -> write + " is visible, but " + write.decision.get());
                 served.put(copy.id(), write);
             }
         });

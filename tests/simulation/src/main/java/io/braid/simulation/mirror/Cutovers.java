@@ -51,8 +51,8 @@ final class Cutovers {
         this.operator = operator;
         world = standby.world;
         Probes.after("io.braid.broker.mirror.promote.Promoter.plan", call -> {
-            Promotion promotion = Probes.read(call.self(), "promotion", Promotion.class);
-            MirrorLink link = Probes.read(call.self(), "link", MirrorLink.class);
+            Promotion promotion = call.field("promotion", Promotion.class);
+            MirrorLink link = call.field("link", MirrorLink.class);
             if (promotion.phase() == Promotion.Phase.FENCING
                     && promotion.step() > steps.getOrDefault(promotion.id(), -1)) {
                 steps.put(promotion.id(), promotion.step());
@@ -162,7 +162,7 @@ final class Cutovers {
                 .topic(partition.topic())
                 .flatMap(TopicImage::mirror)
                 .isEmpty());
-        try (var consumer = standby.kafkaConsumer("group.id", Partitions.GROUP)) {
+        try (var consumer = standby.kafkaConsumer("group.id=" + Partitions.GROUP)) {
             consumer.assign(List.copyOf(positions.keySet()));
             world.await("the group to resume at " + positions, () -> {
                 if (!positions.isEmpty()) {

@@ -15,13 +15,13 @@ import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Requests;
+import io.braid.simulation.cluster.TopicClient;
 import io.braid.simulation.cluster.World;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -82,8 +82,7 @@ final class LinkOperator {
     private void replaceCopy(SeededRandom random) throws InterruptedException {
         TopicImage copy = standby.image().topic(random.pick(SourceTopics.NAMES)).orElse(null);
         if (copy != null && link().selects(copy.name()) && discard(copy) && random.oneIn(2)) {
-            NewTopic local = new NewTopic(copy.name(), Optional.of(1), Optional.empty());
-            standby.changes().create(local);
+            standby.changes().create(TopicClient.newTopic(copy.name(), 1));
         }
     }
 

@@ -83,12 +83,10 @@ public final class MirrorWorkload implements Workload {
     /** Delays the link's fetches and polls, as a distant source does. That causes lag, and saves events. */
     @SuppressWarnings("FutureReturnValueIgnored") // The probed method's caller receives the future.
     private static void slowDown(long delayMs) {
-        Probes.around(MIRROR + "fetch.SourceBroker.pause", call -> {
-            call.arguments()[0] = call.argument(Long.class) + delayMs;
-            return call.proceed();
-        });
+        Probes.around(
+                MIRROR + "fetch.SourceBroker.pause", call -> call.proceedWith(0, call.argument(Long.class) + delayMs));
         Probes.around(MIRROR + "standby.BraidChanges.poll", call -> {
-            EventLoop loop = Probes.read(call.self(), "loop", EventLoop.class);
+            EventLoop loop = call.field("loop", EventLoop.class);
             return ((CompletableFuture<?>) call.proceed())
                     .thenApplyAsync(page -> page, task -> loop.schedule(task, delayMs, TimeUnit.MILLISECONDS));
         });
@@ -135,9 +133,7 @@ public final class MirrorWorkload implements Workload {
     }
 
     private void separate(SeededRandom duration) throws InterruptedException {
-        Runnable repair =
-                world.network.cut((from, to) -> source.machines.stream().anyMatch(one -> one.host == from)
-                        && standby.machines.stream().anyMatch(one -> one.host == to));
+        Runnable repair = world.network.cut((from, to) -> source.has(from) && standby.has(to));
         Thread.sleep(duration.between(100, 8_000));
         repair.run();
     }

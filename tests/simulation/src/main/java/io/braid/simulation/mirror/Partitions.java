@@ -3,6 +3,7 @@ package io.braid.simulation.mirror;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Requests;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -34,7 +34,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.utils.Utils;
 
 /** Reads and writes the partitions and group offsets of a cluster. Requests name topics by id, and are not retried. */
-final class Partitions {
+final class Partitions extends Actor {
     static final String GROUP = "site.readers";
 
     /** The leader epoch in commits, as at a source that has seen many elections. */
@@ -42,7 +42,6 @@ final class Partitions {
 
     private static final int FETCH_BYTES = 1 << 20;
 
-    private final Cluster cluster;
     private final Requests requests;
 
     /**
@@ -53,7 +52,7 @@ final class Partitions {
     record Log(long start, long stableEnd, long end, NavigableMap<Long, String> values, long producerId) {}
 
     Partitions(Cluster cluster, Requests requests) {
-        this.cluster = cluster;
+        super(cluster);
         this.requests = requests;
     }
 
@@ -90,7 +89,7 @@ final class Partitions {
                     batch.forEach(record ->
                             values.put(record.offset(), record.hasValue() ? Utils.utf8(record.value()) : null));
                 }
-                cluster.world.check(
+                world.check(
                         batch.partitionLeaderEpoch() <= leaderEpoch(topic, partition),
                         CopyAudit.LOCAL_EPOCHS,
                         () -> topic.name() + " has " + batch);
@@ -131,20 +130,8 @@ final class Partitions {
                 (short) 0,
                 0,
                 new SimpleRecord(System.currentTimeMillis(), Utils.utf8(key), Utils.utf8(value)));
-        var data = new ProduceRequestData.PartitionProduceData()
-                .setIndex(partition)
-                .setRecords(records);
-        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(2_000);
-        request.topicData()
-                .add(new ProduceRequestData.TopicProduceData()
-                        .setTopicId(topic.id())
-                        .setPartitionData(List.of(data)));
-        return send(topic, partition, request, ProduceResponseData.class)
-                .map(response -> response.responses()
-                        .iterator()
-                        .next()
-                        .partitionResponses()
-                        .get(0))
+        return send(topic, partition, Requests.produce(topic, partition, records, 2_000), ProduceResponseData.class)
+                .map(Requests::resultOf)
                 .filter(result -> result.errorCode() == 0)
                 .map(result -> result.baseOffset())
                 .orElse(-1L);

@@ -6,12 +6,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
@@ -38,35 +36,24 @@ record SourceAccess(Cluster source, Cluster standby) {
     }
 
     void change(SeededRandom random) throws InterruptedException {
-        Admin admin = source.admin();
         AclBinding acl = acl(random.pick(List.of(ResourceType.TOPIC, ResourceType.GROUP)), "site.t", AclOperation.READ);
-        source.world.succeeds(
-                "toggle " + acl,
-                acls(source).contains(acl)
-                        ? admin.deleteAcls(List.of(acl.toFilter())).all()
-                        : admin.createAcls(List.of(acl)).all());
-        var entity = new ClientQuotaEntity(
-                Map.of(random.oneIn(4) ? ClientQuotaEntity.CLIENT_ID : ClientQuotaEntity.USER, USER));
-        var rate =
-                new ClientQuotaAlteration.Op("producer_byte_rate", random.oneIn(3) ? null : 1e6 + random.below(1_000));
-        source.world.succeeds(
-                "set " + rate,
-                admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, List.of(rate))))
-                        .all());
+        if (acls(source).contains(acl)) {
+            source.changes().deleteAcl(acl);
+        } else {
+            source.changes().createAcl(acl);
+        }
+        String type = random.oneIn(4) ? ClientQuotaEntity.CLIENT_ID : ClientQuotaEntity.USER;
+        source.changes().setQuota(type, USER, "producer_byte_rate", random.oneIn(3) ? null : 1e6 + random.below(1_000));
     }
 
     boolean isCopied() throws Exception {
+        return acls(source).equals(acls(standby)) && quotas(source).equals(quotas(standby));
+    }
+
+    private static Map<?, ?> quotas(Cluster cluster) throws Exception {
         var user = ClientQuotaFilter.containsOnly(
                 List.of(ClientQuotaFilterComponent.ofEntity(ClientQuotaEntity.USER, USER)));
-        return acls(source).equals(acls(standby))
-                && source.admin()
-                        .describeClientQuotas(user)
-                        .entities()
-                        .get()
-                        .equals(standby.admin()
-                                .describeClientQuotas(user)
-                                .entities()
-                                .get());
+        return cluster.admin().describeClientQuotas(user).entities().get();
     }
 
     private static AclBinding acl(ResourceType type, String prefix, AclOperation operation) {

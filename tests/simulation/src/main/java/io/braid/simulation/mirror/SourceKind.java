@@ -29,10 +29,9 @@ enum SourceKind {
     }
 
     void presentTo(Cluster standby, SourceTopics topics) {
-        Probes.around("io.braid.broker.mirror.fetch.PartitionFetcher.onQuiet", call -> {
-            call.arguments()[1] = (Boolean) call.arguments()[1] && mayBeGap(call.self(), topics);
-            return call.proceed();
-        });
+        Probes.around(
+                "io.braid.broker.mirror.fetch.PartitionFetcher.onQuiet",
+                call -> call.proceedWith(1, (Boolean) call.arguments()[1] && mayBeGap(call.self(), topics)));
         Probes.around(
                 "io.braid.protocol.BraidIdentity.isBraid",
                 call -> this != BRAID && standby.caller().isPresent() ? false : call.proceed());

@@ -4,8 +4,9 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
+import io.braid.simulation.cluster.TopicClient;
 import io.braid.simulation.ledger.Ledger;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
@@ -25,15 +26,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** The topics that the link copies: the shared ones, and those of an application whose operator keeps changing them. */
-final class SourceTopics {
+final class SourceTopics extends Actor {
     static final String PREFIX = "site.";
     static final String REPARTITION = "site.join-repartition";
     static final String VIEW = "site.view";
     private static final String IDLE = "site.idle";
     static final List<String> NAMES = List.of("site.t1", "site.t2", REPARTITION, IDLE);
 
-    private final Cluster cluster;
-    private final World world;
     private final Partitions partitions;
     private final Ledger ledger;
     private final Map<Uuid, Original> originals = new LinkedHashMap<>();
@@ -46,9 +45,8 @@ final class SourceTopics {
     }
 
     SourceTopics(Cluster cluster, Partitions partitions) {
-        this.cluster = cluster;
+        super(cluster);
         this.partitions = partitions;
-        world = cluster.world;
         ledger = new Ledger(world.kernel::fail, world.timeline);
     }
 
@@ -127,8 +125,8 @@ final class SourceTopics {
     }
 
     private boolean create(String name, SeededRandom random) throws InterruptedException {
-        NewTopic topic = new NewTopic(name, Optional.of(1 + random.below(2)), Optional.empty());
-        topic.configs(Map.of("retention.ms", random.pick(List.of("-1", "864000000"))));
+        NewTopic topic = TopicClient.newTopic(
+                name, 1 + random.below(2), "retention.ms=" + random.pick(List.of(-1, 864_000_000)));
         return cluster.changes().create(topic);
     }
 
@@ -145,8 +143,8 @@ final class SourceTopics {
     private boolean deleteRecords(Original topic, SeededRandom random) throws InterruptedException {
         NavigableMap<Long, Write> stored = topic.history.stored(0);
         long start = stored.isEmpty() ? 0 : stored.lastKey() + random.below(2);
-        topic.history.allowLogStart(0, start);
-        boolean done = cluster.changes().deleteRecords(new TopicPartition(topic.name, 0), start);
+
+        boolean done = cluster.changes().deleteRecords(topic.history, 0, start);
         topic.logStart = done ? start : topic.logStart;
         return done;
     }
@@ -169,8 +167,7 @@ final class SourceTopics {
     }
 
     private void toggleView() throws InterruptedException {
-        NewTopic view =
-                new NewTopic(VIEW, Optional.empty(), Optional.empty()).configs(Map.of(TopicImage.VIEW_OF, "site.t"));
+        NewTopic view = TopicClient.newTopic(VIEW, -1, "view.of=site.t");
         if (cluster.image().topic(VIEW).isPresent()) {
             cluster.changes().delete(VIEW);
         } else {

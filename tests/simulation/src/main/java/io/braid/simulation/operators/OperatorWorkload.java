@@ -3,23 +3,18 @@ package io.braid.simulation.operators;
 import io.braid.image.TopicLimits;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
-import io.braid.simulation.topics.TopicClient;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Makes ordinary administrative changes while the other features run. */
-public final class OperatorWorkload implements Workload {
+public final class OperatorWorkload extends Actor implements Workload {
     /** Each quota is high enough for the load, and at most throttles its bursts. */
     private static final List<Quota> QUOTAS = List.of(
             new Quota("client-id", null, "producer_byte_rate", 50_000),
@@ -31,8 +26,6 @@ public final class OperatorWorkload implements Workload {
             new Quota("topic-prefix", "app.", TopicLimits.PARTITIONS, 100_000),
             new Quota("topic-prefix", "app.", TopicLimits.STORED_BYTES, 1e9));
 
-    private final Cluster cluster;
-    private final World world;
     private final SettingChanges settings;
     private final Queries queries;
     private final Upgrades upgrades;
@@ -41,8 +34,7 @@ public final class OperatorWorkload implements Workload {
     private record Quota(String type, String name, String key, double lowest) {}
 
     public OperatorWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         settings = new SettingChanges(cluster);
         queries = new Queries(cluster);
         upgrades = new Upgrades(cluster);
@@ -50,7 +42,7 @@ public final class OperatorWorkload implements Workload {
 
     @Override
     public void start() throws Exception {
-        new TopicClient(cluster).create(SettingChanges.IDLE, 1, Map.of());
+        cluster.topics.create(SettingChanges.IDLE, 1);
         queries.start();
     }
 
@@ -76,12 +68,7 @@ public final class OperatorWorkload implements Workload {
     private void changeQuota(SeededRandom random) throws InterruptedException {
         Quota quota = random.pick(QUOTAS);
         Double value = random.oneIn(4) ? null : quota.lowest * random.between(1, 3);
-        var change = new ClientQuotaAlteration(
-                new ClientQuotaEntity(Collections.singletonMap(quota.type, quota.name)),
-                List.of(new ClientQuotaAlteration.Op(quota.key, value)));
-        if (world.succeeds(
-                change.toString(),
-                cluster.admin().alterClientQuotas(List.of(change)).all())) {
+        if (cluster.changes().setQuota(quota.type, quota.name, quota.key, value)) {
             world.tally.count("quotas changed");
         }
     }

@@ -4,10 +4,10 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.Api;
 import io.braid.protocol.watch.WatchApi;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.records.GatewayWorkload;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,14 +23,12 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Sends every read-only API in random versions to random brokers. */
-final class Queries {
+final class Queries extends Actor {
     static final String NO_UNKNOWN_ERROR = "no request fails with UNKNOWN_SERVER_ERROR";
 
     private static final int ATTEMPTS = 3;
     private static final Pattern UNKNOWN_ERROR = Pattern.compile("[eE]rror(Code)?=(-1|UNKNOWN_SERVER_ERROR)");
 
-    private final Cluster cluster;
-    private final World world;
     private final Requests requests = new Requests();
     private final List<Api> apis;
     private final List<Query> unanswered = new ArrayList<>();
@@ -40,8 +38,7 @@ final class Queries {
     private record Query(Machine broker, int port, ApiMessage request, short version) {}
 
     Queries(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         apis = ApiUses.readOnly().stream()
                 .filter(api -> api.key() != WatchApi.DIRECT_KEY || world.has("gateways"))
                 .toList();

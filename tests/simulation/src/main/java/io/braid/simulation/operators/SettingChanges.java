@@ -12,10 +12,10 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Requests;
-import io.braid.simulation.cluster.World;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Sets and unsets the keys of the production tables, and checks that the brokers describe the accepted changes. */
-final class SettingChanges {
+final class SettingChanges extends Actor {
     /** The name of a topic and a group without load, which therefore get every valid value. */
     static final String IDLE = "tuned";
 
@@ -44,8 +44,6 @@ final class SettingChanges {
 
     private static final String UNSET = "";
 
-    private final Cluster cluster;
-    private final World world;
     private final Requests requests = new Requests();
     private final Map<Setting, History> histories = new LinkedHashMap<>();
 
@@ -60,8 +58,7 @@ final class SettingChanges {
     }
 
     SettingChanges(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
     }
 
     List<Action> actions() {

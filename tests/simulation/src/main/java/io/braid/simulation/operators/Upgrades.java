@@ -7,14 +7,14 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.Map;
 import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 
 /** Creates some clusters at an old {@code metadata.version}, and raises it under load. */
-final class Upgrades {
+final class Upgrades extends Actor {
     /** The lowest level for each feature's load and checks. All other features need the latest. */
     private static final Map<String, Short> REQUIRED = Map.ofEntries(
             Map.entry("operators", MetadataVersion.MIN),
@@ -31,16 +31,15 @@ final class Upgrades {
             Map.entry("streams", MetadataVersion.STREAMS_GROUPS),
             Map.entry("tokens", MetadataVersion.DELEGATION_TOKENS));
 
-    private final Cluster cluster;
     private boolean enablingRecovery;
 
     Upgrades(Cluster cluster) {
-        this.cluster = cluster;
-        int lowest = cluster.world.features().stream()
+        super(cluster);
+        int lowest = world.features().stream()
                 .mapToInt(feature -> REQUIRED.getOrDefault(feature, MetadataVersion.LATEST))
                 .max()
                 .orElseThrow();
-        short initial = (short) cluster.world.random("metadata.version").between(lowest, MetadataVersion.LATEST);
+        short initial = (short) world.random("metadata.version").between(lowest, MetadataVersion.LATEST);
         Probes.around("io.braid.quorum.LeaderDuties.submit", call -> {
             if (call.arguments()[0] instanceof Command.CreateCluster create) {
                 call.arguments()[0] = new Command.CreateCluster(create.clusterId(), initial);
@@ -68,21 +67,17 @@ final class Upgrades {
     }
 
     private void reach(short level) throws Exception {
-        cluster.world.await("metadata.version " + level, () -> {
+        world.await("metadata.version " + level, () -> {
             raiseTo(level);
             return cluster.image().metadataVersion() >= level;
         });
     }
 
     private void raiseTo(short level) throws InterruptedException {
-        var update = Map.of(MetadataFeature.BRAID_NAME, new FeatureUpdate(level, FeatureUpdate.UpgradeType.UPGRADE));
+
         if (level > cluster.image().metadataVersion()
-                && cluster.world.succeeds(
-                        "raise metadata.version to " + level,
-                        cluster.admin()
-                                .updateFeatures(update, new UpdateFeaturesOptions())
-                                .all())) {
-            cluster.world.tally.count("metadata.version raised");
+                && cluster.changes().setFeature(MetadataFeature.BRAID_NAME, level, FeatureUpdate.UpgradeType.UPGRADE)) {
+            world.tally.count("metadata.version raised");
         }
     }
 }

@@ -3,40 +3,33 @@ package io.braid.simulation.queues;
 import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Drops some responses to dead letters, and checks that their topic still receives each one once and intact. */
-final class DeadLetterOracle {
+final class DeadLetterOracle extends Actor {
     static final String TOPIC = "dlq.queues";
     static final String APPEND = "io.braid.broker.queue.deadletter.DeadLetterProducer.append";
     private static final String HEADERS = "__dlq.errors.";
 
-    private final Cluster cluster;
-    private final World world;
     private final Map<String, QueueGroup> groups;
     private final SeededRandom random;
 
     DeadLetterOracle(Cluster cluster, Map<String, QueueGroup> groups) {
-        this.cluster = cluster;
+        super(cluster);
         this.groups = groups;
-        world = cluster.world;
         random = world.random("dead letters");
         cluster.set("errors.deadletterqueue.auto.create.topics.enable=true");
         Probes.around(
@@ -59,18 +52,14 @@ final class DeadLetterOracle {
     /** Starts the reader. The topic either has a small size limit, or is left for the brokers to create. */
     void start() throws Exception {
         if (random.oneIn(2)) {
-            cluster.createTopic(new NewTopic(TOPIC, Optional.of(1), Optional.empty())
-                    .configs(Map.of("errors.deadletterqueue.group.enable", "true", "max.message.bytes", "500")));
+            cluster.createTopic(TOPIC, 1, "errors.deadletterqueue.group.enable=true", "max.message.bytes=500");
         }
         world.spawn("dead-letters", () -> {
             while (cluster.image().topic(TOPIC).isEmpty()) {
                 Thread.sleep(500);
             }
-            var consumer = cluster.kafkaConsumer("auto.offset.reset", "earliest");
-            consumer.assign(IntStream.range(
-                            0, cluster.image().topic(TOPIC).orElseThrow().partitionCount())
-                    .mapToObj(index -> new TopicPartition(TOPIC, index))
-                    .toList());
+            var consumer = cluster.kafkaConsumer("auto.offset.reset=earliest");
+            consumer.assign(cluster.topics.partitions(TOPIC));
             while (true) {
                 consumer.poll(Duration.ofSeconds(5)).forEach(this::onStored);
             }

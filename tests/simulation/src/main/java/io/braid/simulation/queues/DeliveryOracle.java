@@ -14,8 +14,8 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
 import java.util.ArrayList;
@@ -38,11 +38,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Checks each delivery as it leaves the leader, because a worker cannot distinguish a wrong delivery from a delayed response. */
-final class DeliveryOracle {
+final class DeliveryOracle extends Actor {
+    private static final String QUEUE = "broker.queue.";
     private static final String ORDERED = "a queue keeps the order of each key";
 
-    private final Cluster cluster;
-    private final World world;
     private final Map<String, QueueGroup> groups;
     private final Map<QueueId, NavigableMap<Long, Attempts>> delivered = new HashMap<>();
 
@@ -62,9 +61,20 @@ final class DeliveryOracle {
     private final Map<List<Object>, Long> fetchedMs = new HashMap<>();
 
     DeliveryOracle(Cluster cluster, Map<String, QueueGroup> groups) {
-        this.cluster = cluster;
+        super(cluster);
         this.groups = groups;
-        world = cluster.world;
+        cluster.probes.around(QUEUE + "QueueService.fetch", this::onFetch);
+        cluster.probes.around(QUEUE + "QueueService.acknowledge", this::onAcknowledge);
+        cluster.probes.around(QUEUE + "core.QueueCore.acquire", this::onAcquire);
+        cluster.probes.around(QUEUE + "core.QueueCore.decision", call -> {
+            clocksMs.merge(
+                    call.field("environment.shardId", Integer.class), call.field("nowMs", Long.class), Math::max);
+            return call.proceed();
+        });
+        cluster.probes.around(QUEUE + "core.QueueCore.redrive", call -> {
+            Optional.ofNullable(groups.get(call.argument(String.class))).ifPresent(QueueGroup::onRedrive);
+            return call.proceed();
+        });
     }
 
     /** Returns when a leader last received a fetch of a group for a partition number, or -1. */
@@ -72,33 +82,8 @@ final class DeliveryOracle {
         return fetchedMs.getOrDefault(List.of(group, partition), -1L);
     }
 
-    void install() {
-        observe("QueueService.fetch", this::onFetch);
-        observe("QueueService.acknowledge", this::onAcknowledge);
-        observe("core.QueueCore.acquire", this::onAcquire);
-        observe("core.QueueCore.decision", call -> {
-            clocksMs.merge(
-                    Probes.read(call.self(), "environment.shardId", Integer.class),
-                    Probes.read(call.self(), "nowMs", Long.class),
-                    Math::max);
-            return call.proceed();
-        });
-        observe("core.QueueCore.redrive", call -> {
-            Optional.ofNullable(groups.get(call.argument(String.class))).ifPresent(QueueGroup::onRedrive);
-            return call.proceed();
-        });
-    }
-
-    private void observe(String method, Probes.Probe probe) {
-        Probes.around(
-                "io.braid.broker.queue." + method,
-                call -> cluster.caller().isPresent() ? probe.run(call) : call.proceed());
-    }
-
     private ClusterImage imageOf(Probes.Call call) {
-        ClusterImage image = Probes.read(call.self(), "node", QueueService.Node.class)
-                .image()
-                .get();
+        ClusterImage image = call.field("node", QueueService.Node.class).image().get();
         newest = newest == null || image.version() > newest.version() ? image : newest;
         return image;
     }
@@ -211,11 +196,9 @@ final class DeliveryOracle {
         world.tally.count(record.redrives == 0 ? "queue deliveries" : "queue deliveries after a redrive");
 
         Supplier<String> detail = () -> group.name + " received " + write;
-        Write.Decision decision = write.decision.get();
+
         world.check(
-                !group.has("share.isolation.level", "read_committed")
-                        || decision == Write.Decision.COMMITTED
-                        || decision == Write.Decision.UNKNOWN,
+                !group.has("share.isolation.level", "read_committed") || write.mayBeCommitted(),
                 "a queue delivers only visible, committed records",
                 detail);
         boolean moved = newest.topic(source.topic()).orElseThrow().hasMoved(source.partition());

@@ -6,11 +6,10 @@ import io.braid.broker.queue.core.WideTopics;
 import io.braid.client.RecordHeader;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
-import io.braid.client.producer.Serializer;
 import io.braid.protocol.message.ShareExtensions;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
@@ -22,21 +21,16 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartition;
 
 /** The topics of three tenants, and a producer whose records have delays. */
-final class Jobs {
+final class Jobs extends Actor {
     static final String PREFIX = "jobs.";
     static final long MALFORMED = Long.MAX_VALUE;
     private static final long DAY_MS = 86_400_000;
 
     final List<TopicHistory> topics = new ArrayList<>();
-    private final Cluster cluster;
-    private final World world;
     private final SeededRandom random;
     private final Map<Integer, Long> dueTimes = new HashMap<>();
 
@@ -47,8 +41,7 @@ final class Jobs {
     private SimProcess process;
 
     Jobs(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         random = world.random("jobs");
     }
 
@@ -62,7 +55,7 @@ final class Jobs {
     }
 
     private void create(String name, int partitions) throws Exception {
-        cluster.createTopic(new NewTopic(PREFIX + name, Optional.of(partitions), Optional.empty()));
+        cluster.createTopic(PREFIX + name, partitions);
         topics.add(cluster.ledger.add(PREFIX + name, partitions));
     }
 
@@ -72,9 +65,8 @@ final class Jobs {
     }
 
     private void produce() throws InterruptedException {
-        try (Producer<String, String> producer = Producer.builder(
-                        cluster.bootstrap(), Serializer.string(), Serializer.string())
-                .build()) {
+        try (Producer<String, String> producer =
+                Cluster.braidProducer(cluster.bootstrap()).build()) {
             while (world.isWriting()) {
                 // A new partition gets the next records, as it would from a busy producer.
                 int choices = grown.isEmpty() ? 6 : 1;
@@ -138,17 +130,15 @@ final class Jobs {
     }
 
     void deleteRecords(SeededRandom choices) throws InterruptedException {
-        List<Write> stored = cluster.ledger.writes().stream()
-                .filter(write -> topics.contains(write.topic) && write.isOwed())
-                .toList();
+        List<Write> stored = cluster.ledger.owed(topics).toList();
         if (!stored.isEmpty()) {
             deleteThrough(choices.pick(stored));
         }
     }
 
     private boolean deleteThrough(Write last) throws InterruptedException {
-        last.topic.allowLogStart(last.partition, last.offset() + 1);
-        return cluster.changes().deleteRecords(new TopicPartition(last.topic.name, last.partition), last.offset() + 1);
+
+        return cluster.changes().deleteRecords(last.topic, last.partition, last.offset() + 1);
     }
 
     /** Waits for the producer, and deletes the records that would block their keys beyond the run. */

@@ -89,14 +89,15 @@ public final class QueueBugs {
             MemoryRecords.readableRecords(call.argument(ByteBuffer.class))
                     .records()
                     .forEach(letter -> letters.add(new SimpleRecord(letter)));
-            call.arguments()[2] = MemoryRecords.withIdempotentRecords(
-                            Compression.gzip().build(),
-                            cluster.world.timeline.nowUs(),
-                            (short) 0,
-                            0,
-                            letters.toArray(SimpleRecord[]::new))
-                    .buffer();
-            return call.proceed();
+            return call.proceedWith(
+                    2,
+                    MemoryRecords.withIdempotentRecords(
+                                    Compression.gzip().build(),
+                                    cluster.world.timeline.nowUs(),
+                                    (short) 0,
+                                    0,
+                                    letters.toArray(SimpleRecord[]::new))
+                            .buffer());
         });
     }
 }

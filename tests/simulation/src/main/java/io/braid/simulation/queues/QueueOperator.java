@@ -9,9 +9,9 @@ import io.braid.broker.operator.RedriveQueuesRequest;
 import io.braid.broker.operator.RedriveQueuesResponse;
 import io.braid.broker.share.QueueReport;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Requests;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import java.util.List;
@@ -27,19 +27,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Administers share groups, and checks the responses. */
-final class QueueOperator {
+final class QueueOperator extends Actor {
     private static final String COMPLETE = "a command that succeeds has done everything";
 
-    private final Cluster cluster;
-    private final World world;
     private final Requests requests = new Requests();
 
     private final DeliveryOracle deliveries;
 
     QueueOperator(Cluster cluster, DeliveryOracle deliveries) {
+        super(cluster);
         this.deliveries = deliveries;
-        this.cluster = cluster;
-        world = cluster.world;
     }
 
     boolean configure(QueueGroup group, Map<String, String> settings) throws InterruptedException {

@@ -3,8 +3,8 @@ package io.braid.simulation.queues;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.ShareConsumer;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.time.Duration;
 import java.util.List;
@@ -15,9 +15,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** A process with Braid's or Kafka's share consumer. In a group with default settings, it also has the defaults and accepts everything. */
-final class QueueWorker {
-    private final Cluster cluster;
-    private final World world;
+final class QueueWorker extends Actor {
     private final QueueGroup group;
     private final boolean braid;
     private final boolean defaults;
@@ -31,10 +29,9 @@ final class QueueWorker {
     private boolean renewed;
 
     QueueWorker(Cluster cluster, QueueGroup group, boolean braid) {
-        this.cluster = cluster;
+        super(cluster);
         this.group = group;
         this.braid = braid;
-        world = cluster.world;
         defaults = group.settings.isEmpty();
         name = group.name + (braid ? "-braid" : "-kafka");
         random = world.random(name);
@@ -111,7 +108,7 @@ final class QueueWorker {
     }
 
     private void runKafka() throws InterruptedException {
-        Map<String, Object> settings = cluster.clientSettings("group.id", group.name);
+        Map<String, Object> settings = cluster.clientSettings("group.id=" + group.name);
         if (!defaults) {
             settings.put("share.acknowledgement.mode", "explicit");
         }

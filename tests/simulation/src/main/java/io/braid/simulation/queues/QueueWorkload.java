@@ -3,26 +3,22 @@ package io.braid.simulation.queues;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.NewTopic;
 
 /** Share groups: one on topics, one on a view, and sometimes one with default settings. */
-public final class QueueWorkload implements Workload {
+public final class QueueWorkload extends Actor implements Workload {
     private static final String VIEW = "queue-view";
     private static final String CORE = "io.braid.broker.queue.core.";
 
-    private final Cluster cluster;
-    private final World world;
     private final SeededRandom random;
     private final boolean viewsShared;
     private final Jobs jobs;
@@ -37,15 +33,14 @@ public final class QueueWorkload implements Workload {
     private long forgottenLetters;
 
     public QueueWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         random = world.random("queues");
         viewsShared = random.oneIn(5);
         jobs = new Jobs(cluster);
         DeliveryOracle deliveries = new DeliveryOracle(cluster, groups);
         operator = new QueueOperator(cluster, deliveries);
         deadLetters = new DeadLetterOracle(cluster, groups);
-        deliveries.install();
+
         Probes.around(CORE + "DeadLetterHistory.shrinkTo", call -> {
             long before = lettersIn(call.self());
             Object shrunk = call.proceed();
@@ -68,9 +63,7 @@ public final class QueueWorkload implements Workload {
     }
 
     private static long lettersIn(Object history) throws ReflectiveOperationException {
-        Method records = history.getClass().getDeclaredMethod("records", boolean.class);
-        records.setAccessible(true);
-        return (Long) records.invoke(history, false) + (Long) records.invoke(history, true);
+        return (Long) Probes.invoke(history, "records", false) + (Long) Probes.invoke(history, "records", true);
     }
 
     @Override
@@ -79,8 +72,7 @@ public final class QueueWorkload implements Workload {
         deadLetters.start();
         // Only one group reads the shared topics, and in large deliveries, because they have most of the records.
         List<TopicHistory> shared = cluster.ledger.shared();
-        cluster.createTopic(new NewTopic(VIEW, Optional.empty(), Optional.empty())
-                .configs(Map.of("view.of", viewsShared ? "app." : Jobs.PREFIX)));
+        cluster.createTopic(VIEW, -1, "view.of=" + (viewsShared ? "app." : Jobs.PREFIX));
         add("queue.view", viewsShared ? shared : jobs.topics, Optional.of(VIEW));
         add(
                 "queue.topics",

@@ -2,13 +2,12 @@ package io.braid.simulation.records;
 
 import io.braid.client.producer.AppendConflictException;
 import io.braid.client.producer.Producer;
-import io.braid.client.producer.Serializer;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
@@ -19,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 
 /** Sends conditional appends to the shared topics, in competition with each other and with all other producers. */
-public final class ConditionWorkload implements Workload {
+public final class ConditionWorkload extends Actor implements Workload {
     public static final List<Bug> BUGS = List.of(new Bug(
             "append-ignores-condition",
             "a leader appends a conditional batch at any offset",
@@ -30,8 +29,6 @@ public final class ConditionWorkload implements Workload {
     private static final int ATTEMPTS = 3;
     private static final int ROUND_MS = 1_000;
 
-    private final Cluster cluster;
-    private final World world;
     private final List<SimProcess> writers = new ArrayList<>();
     private final List<Conflict> conflicts = new ArrayList<>();
 
@@ -39,8 +36,7 @@ public final class ConditionWorkload implements Workload {
     private record Conflict(Write rejected, long end, int nextId) {}
 
     public ConditionWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
     }
 
     @Override
@@ -55,8 +51,7 @@ public final class ConditionWorkload implements Workload {
         String bootstrap = world.has("gateways") && random.nextBoolean()
                 ? GatewayWorkload.bootstrap(cluster)
                 : cluster.bootstrap();
-        var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string())
-                .build();
+        var producer = Cluster.braidProducer(bootstrap).build();
         while (world.isWriting()) {
             // Both writers select the same partition at the same time.
             SeededRandom round = world.random("condition " + world.nowMs() / ROUND_MS);

@@ -1,22 +1,21 @@
 package io.braid.simulation.records;
 
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import java.util.Map;
 
 /** The load of every run: an idempotent producer, and consumers that must receive all records. */
-public final class RecordWorkload implements Workload {
-    private final Cluster cluster;
+public final class RecordWorkload extends Actor implements Workload {
     private SharedProducer producer;
     private SharedConsumer consumer;
 
     public RecordWorkload(Cluster cluster) {
-        this.cluster = cluster;
+        super(cluster);
     }
 
     @Override
     public void start() throws Exception {
-        cluster.createSharedTopic("app.main", 6, Map.of());
+        cluster.createSharedTopic("app.main", 6);
         producer = new SharedProducer(cluster, "producer", cluster.bootstrap(), 200);
         consumer = new SharedConsumer(cluster, "consumer", cluster.bootstrap(), 100);
     }

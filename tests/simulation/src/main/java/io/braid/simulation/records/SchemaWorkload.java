@@ -11,11 +11,11 @@ import io.braid.protocol.Principal;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 
 /** Registers conflicting schemas on all brokers concurrently, and immediately writes records with the new ids. */
-public final class SchemaWorkload implements Workload {
+public final class SchemaWorkload extends Actor implements Workload {
     public static final List<Bug> BUGS = List.of(new Bug(
             "stale-compatibility-check",
             "the controller adds a version although the subject has changed since its compatibility check",
@@ -45,8 +45,6 @@ public final class SchemaWorkload implements Workload {
 
     private static final List<String> TYPES = List.of("int", "string", "boolean");
 
-    private final Cluster cluster;
-    private final World world;
     private final Map<String, Candidate> candidates = new HashMap<>();
     private final Map<Integer, Candidate> byId = new HashMap<>();
     private final Map<Candidate, Integer> ids = new HashMap<>();
@@ -67,8 +65,7 @@ public final class SchemaWorkload implements Workload {
     }
 
     public SchemaWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
     }
 
     @Override
@@ -78,7 +75,7 @@ public final class SchemaWorkload implements Workload {
                     .configs(Map.of("value.schema.subject", subject, "value.schema.validation", "payload")));
         }
         world.spawn("schema-producer", () -> {
-            try (KafkaProducer<String, String> producer = cluster.kafkaProducer("linger.ms", 0)) {
+            try (KafkaProducer<String, String> producer = cluster.kafkaProducer("linger.ms=0")) {
                 while (world.isWriting()) {
                     SchemaVersion version = toWrite.poll(1, TimeUnit.SECONDS);
                     if (version != null) {

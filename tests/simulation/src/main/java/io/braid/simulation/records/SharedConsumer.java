@@ -4,9 +4,9 @@ import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.OffsetReset;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.ledger.Reader;
-import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import java.time.Duration;
 import java.util.List;
@@ -19,10 +19,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Reads the shared topics with Braid's or Kafka's consumer, and sometimes rewinds. The seed selects the client and its limits. */
-final class SharedConsumer {
+final class SharedConsumer extends Actor {
     private static final Duration POLL = Duration.ofSeconds(1);
 
-    private final Cluster cluster;
     private final String bootstrap;
     private final int maxPauseMs;
     private final SeededRandom random;
@@ -33,14 +32,14 @@ final class SharedConsumer {
     private Write last;
 
     SharedConsumer(Cluster cluster, String name, String bootstrap, int maxPauseMs) {
-        this.cluster = cluster;
+        super(cluster);
         this.bootstrap = bootstrap;
         this.maxPauseMs = maxPauseMs;
-        random = cluster.world.random(name);
+        random = world.random(name);
         readCommitted = !random.oneIn(4);
         smallFetches = random.oneIn(3);
         reader = new Reader(cluster.ledger, name, readCommitted);
-        cluster.world.spawn(name, random.nextBoolean() ? this::runKafka : this::runBraid);
+        world.spawn(name, random.nextBoolean() ? this::runKafka : this::runBraid);
     }
 
     private void runBraid() throws InterruptedException {
@@ -54,7 +53,7 @@ final class SharedConsumer {
         if (scans) {
             builder.scanThreshold(1);
         }
-        cluster.world.log("uses Braid's client" + (scans ? " with scans" : ""));
+        world.log("uses Braid's client" + (scans ? " with scans" : ""));
         var consumer = builder.build();
         while (true) {
             newAssignment().ifPresent(consumer::assign);
@@ -67,16 +66,11 @@ final class SharedConsumer {
 
     private void runKafka() throws InterruptedException {
         var settings = cluster.clientSettings(
-                "bootstrap.servers",
-                bootstrap,
-                "auto.offset.reset",
-                "earliest",
-                "isolation.level",
-                isolation().toString());
+                "bootstrap.servers=" + bootstrap, "auto.offset.reset=earliest", "isolation.level=" + isolation());
         if (smallFetches) {
             settings.putAll(Map.of("fetch.max.bytes", 16_000, "max.partition.fetch.bytes", 4_000));
         }
-        cluster.world.log("uses Kafka's client");
+        world.log("uses Kafka's client");
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         while (true) {
             newAssignment().ifPresent(consumer::assign);
@@ -93,21 +87,19 @@ final class SharedConsumer {
 
     private Optional<List<TopicPartition>> newAssignment() {
         List<TopicPartition> before = assigned;
-        assigned = cluster.ledger.shared().stream()
-                .flatMap(TopicHistory::topicPartitions)
-                .toList();
+        assigned = cluster.ledger.sharedPartitions();
         return assigned.equals(before) ? Optional.empty() : Optional.of(assigned);
     }
 
     private void afterPoll(ObjLongConsumer<TopicPartition> seek) throws InterruptedException {
-        if (!cluster.world.isWriting()) {
+        if (!world.isWriting()) {
             return;
         }
         if (last != null && random.oneIn(30)) {
             TopicPartition partition = new TopicPartition(last.topic.name, last.partition);
             long offset = random.between(Math.max(0, last.offset() - 20), last.offset());
-            cluster.world.log("seeks to " + partition + "@" + offset);
-            cluster.world.tally.count("seeks");
+            world.log("seeks to " + partition + "@" + offset);
+            world.tally.count("seeks");
             seek.accept(partition, offset);
             reader.onSeek(partition, offset);
         }
@@ -116,6 +108,6 @@ final class SharedConsumer {
     }
 
     void verify() throws Exception {
-        cluster.world.awaitNone(() -> reader.missing(cluster.ledger.shared()));
+        world.awaitNone(() -> reader.missing(cluster.ledger.shared()));
     }
 }

@@ -1,11 +1,9 @@
 package io.braid.simulation.records;
 
 import io.braid.client.producer.CompressionCodec;
-import io.braid.client.producer.Producer;
-import io.braid.client.producer.Serializer;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
 import java.util.List;
@@ -14,9 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Writes to the shared topics with Braid's or Kafka's idempotent producer. The seed selects the client and the codec. */
-final class SharedProducer {
-    private final Cluster cluster;
-    private final World world;
+final class SharedProducer extends Actor {
     private final String name;
     private final String bootstrap;
     private final int maxPauseMs;
@@ -25,11 +21,10 @@ final class SharedProducer {
     private final SimProcess process;
 
     SharedProducer(Cluster cluster, String name, String bootstrap, int maxPauseMs) {
-        this.cluster = cluster;
+        super(cluster);
         this.name = name;
         this.bootstrap = bootstrap;
         this.maxPauseMs = maxPauseMs;
-        world = cluster.world;
         random = world.random(name);
         // Most runs need uncompressed records to fill their segments.
         codec = random.oneIn(3) ? random.pick(List.of(CompressionCodec.values())) : CompressionCodec.NONE;
@@ -38,9 +33,7 @@ final class SharedProducer {
 
     private void runBraid() throws InterruptedException {
         world.log("uses Braid's client with " + codec);
-        try (var producer = Producer.builder(bootstrap, Serializer.string(), Serializer.string())
-                .compression(codec)
-                .build()) {
+        try (var producer = Cluster.braidProducer(bootstrap).compression(codec).build()) {
             keepWriting(write -> producer.send(
                     write.toBraid(), (stored, failure) -> onResult(write, failure, () -> stored.offset())));
             producer.flush();
@@ -50,7 +43,8 @@ final class SharedProducer {
     private void runKafka() throws InterruptedException {
         world.log("uses Kafka's client with " + codec);
         var producer = cluster.kafkaProducer(
-                "bootstrap.servers", bootstrap, "compression.type", codec.name().toLowerCase(Locale.ROOT));
+                "bootstrap.servers=" + bootstrap,
+                "compression.type=" + codec.name().toLowerCase(Locale.ROOT));
         keepWriting(write -> {
             var unused = producer.send(
                     write.toKafka(), (stored, failure) -> onResult(write, failure, () -> stored.offset()));

@@ -1,42 +1,39 @@
 package io.braid.simulation.replication;
 
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
-import io.braid.simulation.topics.TopicClient;
 import io.braid.simulation.topics.TopicWriter;
 import java.util.List;
-import java.util.Map;
 
 /** Writes to more partitions than the state cache holds, so that replicas flush, evict and load their rows. */
-public final class ColdStateWorkload implements Workload {
+public final class ColdStateWorkload extends Actor implements Workload {
     private static final String NAME = "cold";
     private static final int PARTITIONS = 200;
     private static final int HOT_PARTITIONS = 3;
     private static final int BURST_RECORDS = 25;
 
-    private final Cluster cluster;
     private final SeededRandom random;
     private TopicHistory topic;
     private TopicWriter writer;
 
     public ColdStateWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        random = cluster.world.random(NAME);
+        super(cluster);
+        random = world.random(NAME);
         cluster.set("state.cache.bytes=" + random.pick(List.of(16 << 10, 24 << 10)));
-        new NodeProbes(cluster)
-                .before("log.table.RowPrefetch.read", (machine, call, result) -> Thread.sleep(random.between(1, 20)));
+        cluster.probes.before(
+                "log.table.RowPrefetch.read", (machine, call, result) -> Thread.sleep(random.between(1, 20)));
     }
 
     @Override
     public void start() throws Exception {
-        new TopicClient(cluster).create(NAME, PARTITIONS, Map.of());
-        topic = cluster.ledger.add(NAME, PARTITIONS);
+        topic = cluster.topics.createChecked(NAME, PARTITIONS);
         writer = new TopicWriter(cluster, "cold-producer");
         SimProcess.current().start("cold-bursts", () -> {
-            while (cluster.world.isWriting()) {
+            while (world.isWriting()) {
                 sendBurst();
                 Thread.sleep(random.between(1, 1_500));
             }
@@ -61,6 +58,6 @@ public final class ColdStateWorkload implements Workload {
 
     @Override
     public void verify() throws Exception {
-        new TopicClient(cluster).readChecked(topic);
+        cluster.topics.readChecked(topic);
     }
 }

@@ -2,14 +2,14 @@ package io.braid.simulation.replication;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.cluster.World;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Bounds the time for which a dead broker remains the leader of a shard, while all other machines are healthy. */
-final class FailoverOracle {
+final class FailoverOracle extends Actor {
     /** The session timeout, a Raft election, and a margin. */
     private static final long LIMIT_MS = 7_000;
 
@@ -18,16 +18,14 @@ final class FailoverOracle {
 
     private static final long POLL_MS = 250;
 
-    private final Cluster cluster;
     private final Supplier<ClusterImage> newest;
 
     FailoverOracle(Cluster cluster, Supplier<ClusterImage> newest) {
-        this.cluster = cluster;
+        super(cluster);
         this.newest = newest;
     }
 
     void watch() throws InterruptedException {
-        World world = cluster.world;
         long sinceMs = 0;
         long faults = 0;
         boolean failing = false;

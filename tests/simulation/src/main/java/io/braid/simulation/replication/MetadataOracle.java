@@ -7,8 +7,10 @@ import io.braid.controller.Proposal;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
+import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.cluster.World;
+import io.braid.simulation.cluster.NodeProbes;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -17,15 +19,15 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** Checks each decision about a shard, and that all nodes derive the same images from the metadata log. */
-final class MetadataOracle {
-    private final World world;
+final class MetadataOracle extends Actor {
     private final IntFunction<ShardOracle> shards;
     private final NavigableMap<Long, ClusterImage> images =
             new TreeMap<>(Map.of(ClusterImage.EMPTY.version(), ClusterImage.EMPTY));
 
-    MetadataOracle(NodeProbes probes, IntFunction<ShardOracle> shards) {
+    MetadataOracle(Cluster cluster, IntFunction<ShardOracle> shards) {
+        super(cluster);
         this.shards = shards;
-        world = probes.cluster().world;
+        NodeProbes probes = cluster.probes;
         probes.count("quorum.TopicDirectory.write", "topic files written");
         probes.count("quorum.TopicDirectory.receive", "topic files received");
         probes.count("quorum.BrokerMetadata.confirm", "metadata copies compared");

@@ -7,8 +7,10 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
+import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.cluster.World;
+import io.braid.simulation.cluster.NodeProbes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,8 +20,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** Checks the order of each partition's appends, and the offsets that its replicas report to readers. */
-final class PartitionOracle {
-    private final World world;
+final class PartitionOracle extends Actor {
 
     /** A partition in one log, which its {@code EntryApplier} identifies. */
     private record Key(Object applier, long topicIdLsb, int partition) {}
@@ -35,11 +36,12 @@ final class PartitionOracle {
         long lastStableOffset;
     }
 
-    PartitionOracle(World world) {
-        this.world = world;
+    PartitionOracle(Cluster cluster) {
+        super(cluster);
     }
 
-    void observe(NodeProbes probes) {
+    void install() {
+        NodeProbes probes = cluster.probes;
         probes.before(
                 "log.EntryApplier.applyBatch",
                 (machine, call, result) -> onBatch(

@@ -4,24 +4,23 @@ import io.braid.controller.Command;
 import io.braid.image.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.topics.TopicClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** An operator who moves shards, cordons brokers, elects preferred leaders and adds replicas to pools. */
-public final class PlacementWorkload implements Workload {
-    private final Cluster cluster;
+public final class PlacementWorkload extends Actor implements Workload {
     private final SeededRandom brokers;
 
     public PlacementWorkload(Cluster cluster) {
-        this.cluster = cluster;
+        super(cluster);
         // A move needs a broker without a replica of the shard.
         cluster.set("default.replication.factor=" + (cluster.machines.size() - 1));
-        SeededRandom random = cluster.world.random("placement");
+        SeededRandom random = world.random("placement");
         brokers = random.split();
         cluster.set("replica.move.max.concurrent=" + random.between(1, 2));
         cluster.set("replica.catch.up.bytes.per.second=" + random.pick(List.of(1L << 20, Long.MAX_VALUE)));
@@ -67,7 +66,7 @@ public final class PlacementWorkload implements Workload {
     @Override
     public void heal() throws Exception {
         for (Machine machine : cluster.machines) {
-            cluster.world.await("the end of the cordon of " + machine, () -> {
+            world.await("the end of the cordon of " + machine, () -> {
                 submit(new Command.CordonBroker(machine.id, false));
                 return !cluster.image().broker(machine.id).orElseThrow().cordoned();
             });
@@ -75,6 +74,6 @@ public final class PlacementWorkload implements Workload {
     }
 
     private void submit(Command command) throws InterruptedException {
-        new TopicClient(cluster).submit(command, brokers);
+        cluster.topics.submit(command, brokers);
     }
 }

@@ -8,7 +8,6 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Bug;
-import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,7 @@ public final class ReplicationBugs {
                     SHARD + "replica.InSyncSet.onProposed",
                     call -> {
                         Command.AlterShard change = call.argument(Command.AlterShard.class);
-                        return invoke(
+                        return Probes.invoke(
                                 call.self(),
                                 "onImage",
                                 change.version() + 1,
@@ -109,8 +108,7 @@ public final class ReplicationBugs {
                     "none",
                     "io.braid.broker.metadata.ListenerViews.of",
                     call -> {
-                        Object previous = Probes.read(call.self(), "byListener", Map.class)
-                                .get(call.argument(String.class));
+                        Object previous = call.field("byListener", Map.class).get(call.argument(String.class));
                         return Objects.requireNonNullElse(previous, call.proceed());
                     }),
             bug(
@@ -139,7 +137,7 @@ public final class ReplicationBugs {
                     call -> {
                         ShardUpdate update = call.argument(ShardUpdate.class);
                         if (update.entries().sizeInBytes() > 0) {
-                            invoke(
+                            Probes.invoke(
                                     call.self(),
                                     "acked",
                                     new FollowerPosition(
@@ -158,23 +156,11 @@ public final class ReplicationBugs {
                     "recovery ignores the segments that were not sealed",
                     "disks",
                     "io.braid.log.recovery.LogRecovery.loadUnsealed",
-                    call -> {
-                        call.arguments()[0] = List.of();
-                        return call.proceed();
-                    }));
+                    call -> call.proceedWith(0, List.of())));
 
     private ReplicationBugs() {}
 
     private static Bug bug(String name, String description, String features, String target, Probes.Probe probe) {
         return new Bug(name, description, features, cluster -> Probes.around(target, probe));
-    }
-
-    private static Object invoke(Object target, String name, Object... arguments) throws ReflectiveOperationException {
-        Method method = Arrays.stream(target.getClass().getDeclaredMethods())
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow();
-        method.setAccessible(true);
-        return method.invoke(target, arguments);
     }
 }

@@ -9,11 +9,12 @@ import io.braid.log.SharedLog;
 import io.braid.log.files.LogFiles;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.NodeProbes;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -23,15 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Selects the replication settings of a run, connects the oracles to the nodes, and waits for the shards to converge. */
-public final class ReplicationChecks implements Workload {
-    private final Cluster cluster;
-    private final World world;
+public final class ReplicationChecks extends Actor implements Workload {
     private final MetadataOracle metadata;
     private final Map<Integer, ShardOracle> shards = new HashMap<>();
 
     public ReplicationChecks(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         SeededRandom random = world.random("replication");
         cluster.set("flush=" + (random.oneIn(3) ? "group" : "replicated"));
         cluster.set("min.insync.replicas=" + random.between(1, 2));
@@ -39,9 +37,9 @@ public final class ReplicationChecks implements Workload {
         cluster.set("leader.imbalance.check.interval.seconds=" + random.between(1, 4));
         cluster.machines.forEach(machine -> machine.disk.useMappings(random.oneIn(2)));
 
-        NodeProbes probes = new NodeProbes(cluster);
-        metadata = new MetadataOracle(probes, this::oracle);
-        new PartitionOracle(world).observe(probes);
+        NodeProbes probes = cluster.probes;
+        metadata = new MetadataOracle(cluster, this::oracle);
+        new PartitionOracle(cluster).install();
         observeReplicas(probes);
         observeLogs(probes);
         cluster.copies = this::admit;
@@ -81,7 +79,7 @@ public final class ReplicationChecks implements Workload {
         });
         probes.after("broker.shard.replica.CommitState.advance", (machine, call, advanced) -> {
             if ((Boolean) advanced) {
-                SharedLog log = Probes.read(call.self(), "store.log", SharedLog.class);
+                SharedLog log = call.field("store.log", SharedLog.class);
                 metadata.newest()
                         .shard(Probes.read(log, "context.shard", Integer.class))
                         .ifPresent(
@@ -90,8 +88,8 @@ public final class ReplicationChecks implements Workload {
         });
         probes.after("broker.shard.replica.LeaderState.proposal", (machine, call, result) -> {
             if (((Optional<?>) result).isPresent()) {
-                ShardAssignment assignment = Probes.read(call.self(), "assignment", ShardAssignment.class);
-                List<?> used = Probes.read(call.self(), "inSync.committed", List.class);
+                ShardAssignment assignment = call.field("assignment", ShardAssignment.class);
+                List<?> used = call.field("inSync.committed", List.class);
                 world.check(
                         used.equals(assignment.inSync()),
                         "an ISR applies only after its commit",
@@ -106,8 +104,7 @@ public final class ReplicationChecks implements Workload {
         probes.after("log.SharedLog.truncateTo", (machine, call, result) -> {
             world.tally.count("truncations");
             long lsn = call.argument(Long.class);
-            for (Path checkpoint :
-                    Probes.read(call.self(), "context.files", LogFiles.class).checkpoints()) {
+            for (Path checkpoint : call.field("context.files", LogFiles.class).checkpoints()) {
                 world.check(
                         LogFiles.checkpointLsn(checkpoint) <= lsn,
                         "no checkpoint covers truncated entries",
@@ -117,12 +114,12 @@ public final class ReplicationChecks implements Workload {
         probes.after(
                 "log.recovery.LossReport.corruption",
                 (machine, call, result) -> world.check(
-                        machine.corruptShards.contains(Probes.read(call.self(), "context.shard", Integer.class)),
+                        machine.corruptShards.contains(call.field("context.shard", Integer.class)),
                         "recovery finds all flushed entries intact",
                         () -> machine + " reports " + Arrays.toString(call.arguments())));
         probes.after("broker.shard.ShardHost.goOffline", (machine, call, result) -> {
-            SharedLog log = Probes.read(call.self(), "log", SharedLog.class);
-            int shardId = Probes.read(call.self(), "shardId", Integer.class);
+            SharedLog log = call.field("log", SharedLog.class);
+            int shardId = call.field("shardId", Integer.class);
             world.check(
                     machine.disk.hasFailed()
                             || log.failedOnStore()

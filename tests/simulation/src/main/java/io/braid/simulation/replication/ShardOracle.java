@@ -8,10 +8,10 @@ import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.table.EpochTable;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,9 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The committed log of one shard. Each epoch has one leader, so an epoch and an LSN identify an entry and all before it. */
-final class ShardOracle {
-    private final Cluster cluster;
-    private final World world;
+final class ShardOracle extends Actor {
     private final boolean groupFlush;
     private final Map<Integer, SimProcess> leaders = new HashMap<>();
 
@@ -46,8 +44,7 @@ final class ShardOracle {
     }
 
     ShardOracle(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         groupFlush = "group".equals(cluster.settings.get("flush"));
     }
 

@@ -4,13 +4,12 @@ import io.braid.controller.Command;
 import io.braid.image.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.topics.TopicClient;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -18,18 +17,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Gives up committed records of one topic through unclean elections, and through faults that destroy its last copy. */
-public final class UncleanElections implements Workload {
+public final class UncleanElections extends Actor implements Workload {
     static final String TOPIC = "lossy";
-
-    private final Cluster cluster;
-    private final World world;
 
     /** Some features could store their records in the same pool, or check the records of this topic. */
     private final boolean enabled;
 
     public UncleanElections(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
         enabled = Stream.of("moves", "archive", "operators").noneMatch(world::has);
     }
 
@@ -41,7 +36,7 @@ public final class UncleanElections implements Workload {
         // Its replication factor gives the topic a separate pool.
         cluster.createTopic(new NewTopic(TOPIC, 1, (short) 2));
         world.spawn("lossy-producer", () -> {
-            KafkaProducer<String, String> producer = cluster.kafkaProducer("acks", "1");
+            KafkaProducer<String, String> producer = cluster.kafkaProducer("acks=1");
             while (world.isWriting()) {
                 var unused = producer.send(new ProducerRecord<>(TOPIC, "x".repeat(5_000)));
                 Thread.sleep(200);
@@ -74,8 +69,7 @@ public final class UncleanElections implements Workload {
         world.await(
                 "the shard to lose its leader", () -> shard().leader() == ShardImage.NO_LEADER && follower.isServing());
         world.await("the unclean election", () -> {
-            new TopicClient(cluster)
-                    .submit(new Command.ElectLeaders(Command.Election.UNCLEAN, List.of(shard().id())), random);
+            cluster.topics.submit(new Command.ElectLeaders(Command.Election.UNCLEAN, List.of(shard().id())), random);
             return shard().leader() == follower.id;
         });
         return () -> {

@@ -13,7 +13,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -48,8 +47,7 @@ public final class Scenarios {
                         Machine machine = script.leader();
                         machine.disk.strikeAfter(0, SimDisk.Fault.FAIL_FSYNC);
                         script.cluster().world.await("an fsync", machine.disk::hasFailed);
-                        machine.kill();
-                        machine.start();
+                        machine.restart();
                         script.awaitHealth();
                     },
                     cluster -> Probes.skip("io.braid.log.segment.SegmentFile.rewrite", null)),
@@ -137,8 +135,7 @@ public final class Scenarios {
         script.write();
         Cluster cluster = script.cluster();
         Machine leader = script.leader();
-        Runnable reconnect = cluster.world.network.cut(
-                (from, to) -> to == leader.host && cluster.machines.stream().anyMatch(peer -> peer.host == from));
+        Runnable reconnect = cluster.world.network.cut((from, to) -> to == leader.host && cluster.has(from));
         var request = new OffsetForLeaderEpochRequestData();
         request.topics()
                 .add(new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
@@ -160,22 +157,10 @@ public final class Scenarios {
         script.write();
         var batch = MemoryRecords.withTransactionalRecords(
                 Compression.NONE, 1_000_000, (short) 0, 0, new SimpleRecord(new byte[1]));
-        var request = new ProduceRequestData()
-                .setTransactionalId("first")
-                .setAcks((short) -1)
-                .setTimeoutMs(3_000);
-        request.topicData()
-                .add(new ProduceRequestData.TopicProduceData()
-                        .setName("app.main")
-                        .setPartitionData(List.of(new ProduceRequestData.PartitionProduceData().setRecords(batch))));
+        var request = Requests.produce(script.topic(), 0, batch, 3_000).setTransactionalId("first");
         var response = (ProduceResponseData)
                 new Requests().send(script.leader(), 9092, request, (short) 12).orElseThrow();
-        short error = response.responses()
-                .iterator()
-                .next()
-                .partitionResponses()
-                .get(0)
-                .errorCode();
+        short error = Requests.resultOf(response).errorCode();
         script.cluster()
                 .world
                 .check(

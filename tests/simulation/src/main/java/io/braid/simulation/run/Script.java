@@ -1,6 +1,7 @@
 package io.braid.simulation.run;
 
 import io.braid.image.ShardImage;
+import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
@@ -24,9 +25,14 @@ public record Script(Cluster cluster, List<Action> actions) {
         Thread.sleep(ms);
     }
 
+    /** Returns the topic that every run writes to. */
+    TopicImage topic() {
+        return cluster.image().topic("app.main").orElseThrow();
+    }
+
     /** Returns the shard of the first partition that every run writes to. */
     ShardImage shard() {
-        return cluster.image().shardOf(cluster.image().topic("app.main").orElseThrow(), 0);
+        return cluster.image().shardOf(topic(), 0);
     }
 
     Machine leader() {

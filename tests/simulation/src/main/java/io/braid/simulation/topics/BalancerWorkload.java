@@ -1,23 +1,20 @@
 package io.braid.simulation.topics;
 
 import io.braid.image.ShardImage;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Runs the balancer with low thresholds on a skewed load, so that it moves leaders, replicas and partitions. */
-public final class BalancerWorkload implements Workload {
-    private final Cluster cluster;
-    private final TopicClient client;
+public final class BalancerWorkload extends Actor implements Workload {
     private TopicHistory hot;
     private TopicWriter writer;
 
     public BalancerWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        client = new TopicClient(cluster);
+        super(cluster);
         cluster.set(
                 """
             balancer.settle.ms=1000 balancer.cooldown.ms=5000 balancer.broker.lost.ms=2000
@@ -27,21 +24,21 @@ public final class BalancerWorkload implements Workload {
     @Override
     public void start() throws Exception {
         // Four partitions load three shards unevenly. No view covers them, so they may move individually.
-        hot = cluster.ledger.add("hot", client.create("hot", 4, Map.of()).partitionCount());
+        hot = cluster.topics.createChecked("hot", 4);
         writer = new TopicWriter(cluster, "hot-writer").keepWriting(List.of(hot));
     }
 
     @Override
     public void heal() throws Exception {
         ConfigResource brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
-        cluster.world.await("the balancer to stop", () -> client.set(brokers, "balancer.mode", "advise"));
+        world.await("the balancer to stop", () -> cluster.topics.set(brokers, "balancer.mode", "advise"));
     }
 
     @Override
     public void drain() throws Exception {
         writer.flush();
-        cluster.world.awaitNone(() -> MoveWorkload.unfinishedMoves(cluster.image()));
-        cluster.world.awaitNone(() -> cluster.image().shards().stream()
+        world.awaitNone(() -> MoveWorkload.unfinishedMoves(cluster.image()));
+        world.awaitNone(() -> cluster.image().shards().stream()
                 .filter(ShardImage::moving)
                 .map(shard -> "the move of " + shard)
                 .toList());
@@ -49,6 +46,6 @@ public final class BalancerWorkload implements Workload {
 
     @Override
     public void verify() throws Exception {
-        client.readChecked(hot);
+        cluster.topics.readChecked(hot);
     }
 }

@@ -3,6 +3,7 @@ package io.braid.simulation.topics;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.ledger.TopicHistory;
@@ -12,7 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Compacts a shared topic by a rule, which views permit, and a table with tombstones in the pool of compacted topics. */
-public final class CompactionWorkload implements Workload {
+public final class CompactionWorkload extends Actor implements Workload {
     private static final String SHARED = "app.compacted";
     private static final String TABLE = "table";
     private static final List<String> CHANGES = List.of(
@@ -26,17 +27,14 @@ public final class CompactionWorkload implements Workload {
             "min.compaction.lag.ms=1500",
             "segment.ms=1000");
 
-    private final Cluster cluster;
-    private final TopicClient client;
     private final SeededRandom variants;
     private final boolean smallKeyMap;
     private TopicHistory table;
     private TopicWriter writer;
 
     public CompactionWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        client = new TopicClient(cluster);
-        variants = cluster.world.random("compaction");
+        super(cluster);
+        variants = world.random("compaction");
         smallKeyMap = variants.oneIn(3);
         if (smallKeyMap) {
             // The key map is too small for a partition's keys, so a pass ends early.
@@ -46,12 +44,10 @@ public final class CompactionWorkload implements Workload {
 
     @Override
     public void start() throws Exception {
-        Map<String, String> configs =
-                new TreeMap<>(Map.of("max.compaction.lag.ms", Long.toString(variants.between(2_000, 4_000))));
-        cluster.createSharedTopic(SHARED, 2, configs).allowCompaction(this::mayBeReplaced);
-        client.set(SHARED + "*", "cleanup.policy", variants.pick(List.of("compact", "compact,delete")));
-        configs.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "1000"));
-        table = cluster.ledger.add(TABLE, client.create(TABLE, 4, configs).partitionCount());
+        String lag = "max.compaction.lag.ms=" + variants.between(2_000, 4_000);
+        cluster.createSharedTopic(SHARED, 2, lag).allowCompaction(this::mayBeReplaced);
+        cluster.topics.set(SHARED + "*", "cleanup.policy", variants.pick(List.of("compact", "compact,delete")));
+        table = cluster.topics.createChecked(TABLE, 4, lag, "cleanup.policy=compact", "delete.retention.ms=1000");
         writer = new TopicWriter(cluster, "table-writer").keepWriting(List.of(table));
         table.allowCompaction(write -> writer.isTombstone(write) || mayBeReplaced(write));
     }
@@ -65,8 +61,7 @@ public final class CompactionWorkload implements Workload {
                     && other.key.equals(write.key)
                     && other.id != write.id
                     && (other.offset() < 0 ? mayFollow(other, write) : other.offset() > write.offset())
-                    && (other.decision.get() == Write.Decision.COMMITTED
-                            || other.decision.get() == Write.Decision.UNKNOWN)) {
+                    && other.mayBeCommitted()) {
                 return true;
             }
         }
@@ -82,7 +77,7 @@ public final class CompactionWorkload implements Workload {
     public List<Action> actions() {
         return List.of(new Action("change compaction", 15, random -> {
             String[] change = random.pick(CHANGES).split("=", 2);
-            client.set(random.pick(List.of(SHARED, TABLE)), change[0], change[1]);
+            cluster.topics.set(random.pick(List.of(SHARED, TABLE)), change[0], change[1]);
         }));
     }
 
@@ -94,19 +89,19 @@ public final class CompactionWorkload implements Workload {
     @Override
     public void verify() throws Exception {
         Map<String, Write> latest = new TreeMap<>();
-        client.readChecked(table).forEach(write -> latest.put(write.key, write));
+        cluster.topics.readChecked(table).forEach(write -> latest.put(write.key, write));
         for (Write write : latest.values()) {
-            cluster.world.check(
+            world.check(
                     writer.isTombstone(write) || !isReplaced(write), "a deleted key stays deleted", write::toString);
         }
         // Compaction stops before a batch whose keys alone exceed the map.
         if (variants.oneIn(3) && !smallKeyMap) {
             // As in Kafka, the last tombstones stay until their partition has new records.
-            client.awaitReads(() -> client.readChecked(table).stream()
+            cluster.topics.awaitReads(() -> cluster.topics.readChecked(table).stream()
                     .filter(this::isReplaced)
                     .map(write -> "compaction to remove " + write)
                     .toList());
-            cluster.world.tally.count("tables compacted completely");
+            world.tally.count("tables compacted completely");
         }
     }
 

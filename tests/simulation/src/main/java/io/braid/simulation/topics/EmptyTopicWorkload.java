@@ -4,9 +4,10 @@ import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Requests;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,23 +17,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Writes to empty topics around the time at which their leaders delete them. */
-public final class EmptyTopicWorkload implements Workload {
+public final class EmptyTopicWorkload extends Actor implements Workload {
     private static final String PREFIX = "idle.";
     private static final int PRODUCE_VERSION = 13;
     private static final int ROUNDS_MS = 3_000;
 
-    private final Cluster cluster;
-    private final World world;
-    private final TopicClient client;
     /** The partitions that may have a record, and whether it was acknowledged. */
     private final Map<TopicPartition, Boolean> written = new LinkedHashMap<>();
 
@@ -40,9 +35,7 @@ public final class EmptyTopicWorkload implements Workload {
     private int created;
 
     public EmptyTopicWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
-        client = new TopicClient(cluster);
+        super(cluster);
         Probes.after("io.braid.broker.shard.ClosedTopics.close", call -> {
             CompletableFuture<Void> closing = nextClosing;
             nextClosing = new CompletableFuture<>();
@@ -52,8 +45,8 @@ public final class EmptyTopicWorkload implements Workload {
 
     @Override
     public void start() throws Exception {
-        client.set(PREFIX + "*", "auto.create.topics.enable", false);
-        client.set(PREFIX + "*", "empty.topic.retention.ms", 500);
+        cluster.topics.set(PREFIX + "*", "auto.create.topics.enable", false);
+        cluster.topics.set(PREFIX + "*", "empty.topic.retention.ms", 500);
     }
 
     @Override
@@ -62,34 +55,22 @@ public final class EmptyTopicWorkload implements Workload {
     }
 
     private void write(SeededRandom random) throws Exception {
-        TopicImage topic = client.create(PREFIX + created++, (int) random.between(1, 3), Map.of());
+        TopicImage topic = cluster.topics.create(PREFIX + created++, (int) random.between(1, 3));
         SimProcess.current()
                 .runtime()
                 .completeOnTimeout(nextClosing.copy(), null, random.between(0, 2 * ROUNDS_MS))
                 .get();
         TopicPartition partition = new TopicPartition(topic.name(), random.below(topic.partitionCount()));
-        ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(ROUNDS_MS);
-        request.topicData()
-                .add(new TopicProduceData()
-                        .setTopicId(topic.id())
-                        .setPartitionData(List.of(new PartitionProduceData()
-                                .setIndex(partition.partition())
-                                .setRecords(MemoryRecords.withRecords(
-                                        Compression.NONE,
-                                        new SimpleRecord(
-                                                SimProcess.current().clock().wallMs(), new byte[1]))))));
+        var record = new SimpleRecord(SimProcess.current().clock().wallMs(), new byte[1]);
+        var request = Requests.produce(
+                topic, partition.partition(), MemoryRecords.withRecords(Compression.NONE, record), ROUNDS_MS);
         boolean stored = world.succeeds(
                 "write to " + partition,
-                client.leaderOf(topic, partition.partition())
+                cluster.topics
+                        .leaderOf(topic, partition.partition())
                         .request(request, PRODUCE_VERSION, ProduceResponseData.class)
-                        .thenAccept(response -> Errors.forCode(response.responses()
-                                        .iterator()
-                                        .next()
-                                        .partitionResponses()
-                                        .get(0)
-                                        .errorCode())
-                                .maybeThrow()));
+                        .thenApply(Requests::resultOf)
+                        .thenAccept(result -> Errors.forCode(result.errorCode()).maybeThrow()));
         world.tally.count(stored ? "empty topics saved by a write" : "writes to empty topics failed");
         written.put(partition, stored);
         if (stored && random.oneIn(2)) {

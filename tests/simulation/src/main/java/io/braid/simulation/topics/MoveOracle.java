@@ -5,46 +5,42 @@ import io.braid.controller.MoveStep;
 import io.braid.image.CopyKey;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
-import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /** Compares the batches that leaders append with the switches that the controllers accept. */
-final class MoveOracle {
+final class MoveOracle extends Actor {
     private record Leadership(CopyKey copy, int leaderEpoch) {}
 
-    private final Cluster cluster;
     private final Map<Leadership, PartitionAppend> lastAppends = new HashMap<>();
     private final Map<Leadership, Long> handedOverEnds = new HashMap<>();
     /** The partition's last leader epoch before a copy became its home. */
     private final Map<CopyKey, Integer> formerEpochs = new HashMap<>();
 
     MoveOracle(Cluster cluster) {
-        this.cluster = cluster;
+        super(cluster);
     }
 
     void install() {
-        Probes.after("io.braid.broker.shard.replica.BatchStaging.stage", call -> {
-            if (cluster.caller().isPresent()) {
-                onStaged(call.argument(PartitionAppend.class), (int) call.arguments()[2], (int) call.arguments()[3]);
-            }
-        });
-        Probes.after("io.braid.controller.PartitionMoves.finish", call -> {
-            if (cluster.caller().isPresent()) {
-                onSwitched(
+        cluster.probes.after(
+                "broker.shard.replica.BatchStaging.stage",
+                (machine, call, result) -> onStaged(
+                        call.argument(PartitionAppend.class), (int) call.arguments()[2], (int) call.arguments()[3]));
+        cluster.probes.after(
+                "controller.PartitionMoves.finish",
+                (machine, call, result) -> onSwitched(
                         call.argument(TopicImage.class).id(),
                         call.argument(Relocation.class),
-                        call.argument(MoveStep.Switch.class));
-            }
-        });
+                        call.argument(MoveStep.Switch.class)));
     }
 
     private void onStaged(PartitionAppend append, int leaderEpoch, int partitionEpoch) {
         CopyKey copy = new CopyKey(append.topicId(), append.partition());
         int former = formerEpochs.getOrDefault(copy, -1);
-        cluster.world.check(
+        world.check(
                 partitionEpoch > former,
                 "a partition's epochs never decrease",
                 () -> copy + " has epoch " + partitionEpoch + " after a move in epoch " + former);
@@ -57,7 +53,7 @@ final class MoveOracle {
         int epoch = before.move().orElseThrow().sourceEpoch();
         Leadership source = new Leadership(CopyKey.at(topicId, before.home()), epoch);
         if (handedOverEnds.put(source, step.endOffset()) == null) {
-            cluster.world.tally.count(before.hasMoved() ? "partitions moved again" : "partitions moved");
+            world.tally.count(before.hasMoved() ? "partitions moved again" : "partitions moved");
         }
         formerEpochs.put(CopyKey.at(topicId, step.target()), before.leaderEpoch(epoch));
         checkEnd(source);
@@ -66,7 +62,7 @@ final class MoveOracle {
     private void checkEnd(Leadership source) {
         PartitionAppend last = lastAppends.get(source);
         long end = handedOverEnds.getOrDefault(source, Long.MAX_VALUE);
-        cluster.world.check(
+        world.check(
                 last == null || last.baseOffset() < end,
                 "a move keeps the partition's history",
                 () -> source + " appended offset " + last.baseOffset() + ", but handed over only the offsets below "

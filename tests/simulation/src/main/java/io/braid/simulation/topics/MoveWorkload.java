@@ -10,6 +10,7 @@ import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** Moves partitions to shared and pinned shards, changes their replication factor, and redirects and cancels moves. */
-public final class MoveWorkload implements Workload {
+public final class MoveWorkload extends Actor implements Workload {
     public static final List<Bug> BUGS = List.of(
             new Bug(
                     "move-without-pause",
@@ -37,29 +38,22 @@ public final class MoveWorkload implements Workload {
                     "moves",
                     cluster -> Probes.skip("io.braid.broker.shard.ShardMoves.epochOffset", 0)));
 
-    private final Cluster cluster;
-    private final TopicClient client;
     private TopicWriter writer;
 
     public MoveWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        client = new TopicClient(cluster);
+        super(cluster);
         new MoveOracle(cluster).install();
-        int chunkBytes = cluster.world.random("moves").pick(List.of(2 << 10, 16 << 10, 1 << 20));
-        Probes.around("io.braid.broker.shard.ShardMoves.read", call -> {
-            call.arguments()[3] = Math.min(chunkBytes, (int) call.arguments()[3]);
-            return call.proceed();
-        });
+        int chunkBytes = world.random("moves").pick(List.of(2 << 10, 16 << 10, 1 << 20));
+        Probes.around(
+                "io.braid.broker.shard.ShardMoves.read",
+                call -> call.proceedWith(3, Math.min(chunkBytes, (int) call.arguments()[3])));
         // A switch lasts a few milliseconds, which the other writers rarely hit.
 
-        Probes.after("io.braid.broker.move.Departure.onResponse", call -> {
-            if (cluster.caller().isPresent()
-                    && writer != null
-                    && cluster.world.isWriting()
-                    && Probes.read(call.self(), "proposed", Object.class) != null) {
+        cluster.probes.after("broker.move.Departure.onResponse", (machine, call, result) -> {
+            if (writer != null && world.isWriting() && call.field("proposed", Object.class) != null) {
                 writeTo(
-                        Probes.read(call.self(), "key", CopyKey.class).topicId(),
-                        Probes.read(call.self(), "relocation", Relocation.class).partition());
+                        call.field("key", CopyKey.class).topicId(),
+                        call.field("relocation", Relocation.class).partition());
             }
         });
     }
@@ -97,7 +91,7 @@ public final class MoveWorkload implements Workload {
         MoveStep.Action next = target(topic, random);
         do {
             MoveStep.Action action = next;
-            client.submit(
+            cluster.topics.submit(
                     new Command.MovePartitions(Arrays.stream(partitions)
                             .mapToObj(partition -> new MoveStep(topic.id(), partition, action))
                             .toList()),
@@ -129,7 +123,7 @@ public final class MoveWorkload implements Workload {
     @Override
     public void drain() throws Exception {
         writer.flush();
-        cluster.world.awaitNone(() -> unfinishedMoves(cluster.image()));
+        world.awaitNone(() -> unfinishedMoves(cluster.image()));
     }
 
     /** Describes the moves in progress, and the leftovers that no view reads. */

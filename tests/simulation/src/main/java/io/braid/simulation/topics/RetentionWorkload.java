@@ -6,11 +6,10 @@ import io.braid.image.TopicImage;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
@@ -21,14 +20,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Expires a shared topic by time and size, and deletes records of all shared topics. */
-public final class RetentionWorkload implements Workload {
+public final class RetentionWorkload extends Actor implements Workload {
     private static final String TOPIC = "app.expiring";
     /** Bounds the size of a record's key, headers, batch header and transaction marker. */
     private static final int OVERHEAD_BYTES = 400;
 
-    private final Cluster cluster;
-    private final World world;
-    private final TopicClient client;
     private final Map<TopicPartition, Long> confirmedStarts = new LinkedHashMap<>();
     private TopicHistory expiring;
     // The lowest settings so far, because a broker may not have seen a later one yet.
@@ -36,16 +32,13 @@ public final class RetentionWorkload implements Workload {
     private long smallestBytes = Long.MAX_VALUE;
 
     public RetentionWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
-        client = new TopicClient(cluster);
-        Probes.around("io.braid.broker.shard.ShardRetention.limit", call -> {
-            List<?> advances = (List<?>) call.proceed();
-            if (cluster.caller().isPresent() && expiring != null) {
-                advances.forEach(advance ->
-                        onExpired((LogStartAdvance) advance, Probes.read(call.self(), "replica", ShardReplica.class)));
+        super(cluster);
+        cluster.probes.after("broker.shard.ShardRetention.limit", (machine, call, advances) -> {
+            if (expiring != null) {
+                for (Object advance : (List<?>) advances) {
+                    onExpired((LogStartAdvance) advance, call.field("replica", ShardReplica.class));
+                }
             }
-            return advances;
         });
     }
 
@@ -54,13 +47,7 @@ public final class RetentionWorkload implements Workload {
         SeededRandom random = world.random("retention");
         shortestMs = random.between(2_000, 12_000);
         expiring = cluster.createSharedTopic(
-                TOPIC,
-                2,
-                Map.of(
-                        "retention.ms",
-                        Long.toString(shortestMs),
-                        "segment.ms",
-                        Long.toString(random.between(1, 3_000))));
+                TOPIC, 2, "retention.ms=" + shortestMs, "segment.ms=" + random.between(1, 3_000));
         expiring.mayExpire = this::mayExpire;
     }
 
@@ -106,12 +93,12 @@ public final class RetentionWorkload implements Workload {
                 new Action("change retention.ms", 8, random -> {
                     long ms = random.between(500, 30_000);
                     shortestMs = Math.min(shortestMs, ms);
-                    client.set(TOPIC, "retention.ms", ms);
+                    cluster.topics.set(TOPIC, "retention.ms", ms);
                 }),
                 new Action("change retention.bytes", 8, random -> {
                     long bytes = random.between(0, 40_000);
                     smallestBytes = Math.min(smallestBytes, bytes);
-                    client.set(TOPIC, "retention.bytes", bytes);
+                    cluster.topics.set(TOPIC, "retention.bytes", bytes);
                 }),
                 new Action("delete records", 20, this::deleteRecords));
     }
@@ -131,18 +118,15 @@ public final class RetentionWorkload implements Workload {
     }
 
     private void deleteRecords(TopicHistory topic, int index, long below) throws InterruptedException {
-        topic.allowLogStart(index, below);
-        TopicPartition partition = new TopicPartition(topic.name, index);
-        if (cluster.changes().deleteRecords(partition, below)) {
-            confirmedStarts.merge(partition, below, Math::max);
+        if (cluster.changes().deleteRecords(topic, index, below)) {
+            confirmedStarts.merge(new TopicPartition(topic.name, index), below, Math::max);
             world.tally.count("log starts advanced by DeleteRecords");
         }
     }
 
     @Override
     public void verify() throws Exception {
-        for (var record : client.read(
-                cluster.ledger.shared().stream().map(topic -> topic.name).toList())) {
+        for (var record : cluster.topics.read(cluster.ledger.sharedNames())) {
             long start = confirmedStarts.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L);
             world.check(
                     record.offset() >= start,
@@ -151,8 +135,8 @@ public final class RetentionWorkload implements Workload {
         }
         if (world.random("final expiry").oneIn(3)) {
             shortestMs = 1;
-            world.await("a shorter retention", () -> client.set(TOPIC, "retention.ms", shortestMs));
-            client.awaitReads(() -> client.read(List.of(TOPIC)).stream()
+            world.await("a shorter retention", () -> cluster.topics.set(TOPIC, "retention.ms", shortestMs));
+            cluster.topics.awaitReads(() -> cluster.topics.read(List.of(TOPIC)).stream()
                     .map(record -> cluster.ledger.find(record.value()) + " to expire")
                     .toList());
         }

@@ -3,26 +3,21 @@ package io.braid.simulation.topics;
 import io.braid.broker.shard.replica.ShardStore;
 import io.braid.log.table.PartitionTable;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /** Creates topics, writes to them immediately, deletes them while a producer writes, and reuses their names. */
-public final class TopicWorkload implements Workload {
-    private final Cluster cluster;
-    private final World world;
-    private final TopicClient client;
+public final class TopicWorkload extends Actor implements Workload {
     private final Deque<String> unusedNames = new ArrayDeque<>(List.of("temporary.a", "temporary.b"));
     private final Set<Uuid> deleted = new TreeSet<>();
     /** The replicas that had rows of a deleted topic in their latest retention check. */
@@ -32,17 +27,11 @@ public final class TopicWorkload implements Workload {
     private int created;
 
     public TopicWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
-        client = new TopicClient(cluster);
+        super(cluster);
         // Every replica runs retention checks, on the thread that owns its tables.
-        Probes.after("io.braid.broker.shard.ShardRetention.start", call -> {
+        cluster.probes.after("broker.shard.ShardRetention.start", (machine, call, result) -> {
             if (verifying) {
-                cluster.caller()
-                        .ifPresent(machine -> findDeleted(
-                                machine,
-                                Probes.read(call.self(), "log", ShardStore.class)
-                                        .partitions()));
+                findDeleted(machine, call.field("log", ShardStore.class).partitions());
             }
         });
     }
@@ -57,7 +46,7 @@ public final class TopicWorkload implements Workload {
 
     @Override
     public void start() throws Exception {
-        client.set("temporary.*", "auto.create.topics.enable", false);
+        cluster.topics.set("temporary.*", "auto.create.topics.enable", false);
     }
 
     @Override
@@ -73,10 +62,9 @@ public final class TopicWorkload implements Workload {
 
     private void use(String name, SeededRandom random) throws Exception {
         // A creation that timed out may have taken effect after the last deletion.
-        client.delete(name, deleted::add);
+        cluster.topics.delete(name, deleted::add);
         int wanted = (int) (random.oneIn(4) ? random.between(200, 600) : random.between(1, 4));
-        TopicHistory topic =
-                cluster.ledger.add(name, client.create(name, wanted, Map.of()).partitionCount());
+        TopicHistory topic = cluster.topics.createChecked(name, wanted);
         TopicWriter writer = new TopicWriter(cluster, "topic-writer-" + created++);
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i < topic.partitions + 10; i++) {
@@ -85,10 +73,10 @@ public final class TopicWorkload implements Workload {
             Thread.sleep(random.between(0, random.oneIn(3) ? 6_000 : 300));
         }
         writer.flush();
-        client.readChecked(topic);
+        cluster.topics.readChecked(topic);
         // This record has a separate history, because a late creation could receive it.
         writer.send(cluster.ledger.add(name, 1), 0);
-        client.delete(name, deleted::add);
+        cluster.topics.delete(name, deleted::add);
         writer.kill();
         world.tally.count("topics created and deleted");
     }

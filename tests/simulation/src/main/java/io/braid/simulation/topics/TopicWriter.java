@@ -3,6 +3,7 @@ package io.braid.simulation.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
@@ -12,15 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** An idempotent producer with a random codec, which sends bursts of records on request. */
-public final class TopicWriter {
-    /** The header that identifies the write of a tombstone. */
-    private static final String TOMBSTONE = "tombstone";
+public final class TopicWriter extends Actor {
 
-    private final Cluster cluster;
     private final String name;
     private final SeededRandom random;
     private final SimProcess process;
@@ -31,10 +28,10 @@ public final class TopicWriter {
     private int pending;
 
     public TopicWriter(Cluster cluster, String name) {
-        this.cluster = cluster;
+        super(cluster);
         this.name = name;
-        random = cluster.world.random(name);
-        process = cluster.world.spawn(name, this::produce);
+        random = world.random(name);
+        process = world.spawn(name, this::produce);
     }
 
     /** Queues a record without blocking, so a probe may call it. */
@@ -50,7 +47,7 @@ public final class TopicWriter {
     /** Writes about two bursts per second until the run stops writing. */
     public TopicWriter keepWriting(List<TopicHistory> topics) {
         process.start("bursts", () -> {
-            while (cluster.world.isWriting()) {
+            while (world.isWriting()) {
                 TopicHistory topic = random.pick(topics);
                 int partition = random.below(topic.partitions);
                 for (long left = random.between(1, 12); left > 0; left--) {
@@ -67,29 +64,18 @@ public final class TopicWriter {
         return tombstones.contains(write);
     }
 
-    /** Returns the value by which the ledger knows a record. */
-    public static String valueOf(ConsumerRecord<String, String> record) {
-        return record.value() != null
-                ? record.value()
-                : new String(record.headers().lastHeader(TOMBSTONE).value(), UTF_8);
-    }
-
     private void produce() throws InterruptedException {
         var producer = cluster.kafkaProducer(
-                "compression.type",
-                random.pick(List.of("none", "gzip", "lz4", "snappy", "zstd")),
-                "batch.size",
-                random.pick(List.of(512, 16_384)),
-                "linger.ms",
-                1,
-                "request.timeout.ms",
-                5_000);
+                "compression.type=" + random.pick(List.of("none", "gzip", "lz4", "snappy", "zstd")),
+                "batch.size=" + random.pick(List.of(512, 16_384)),
+                "linger.ms=1",
+                "request.timeout.ms=5000");
         while (true) {
             Write write = queue.take();
             var record = new ProducerRecord<>(
                     write.topic.name, write.partition, write.key, isTombstone(write) ? null : write.value);
             if (isTombstone(write)) {
-                record.headers().add(TOMBSTONE, write.value.getBytes(UTF_8));
+                record.headers().add(Write.TOMBSTONE, write.value.getBytes(UTF_8));
             } else if (random.oneIn(4)) {
                 // An application that forwards records from a view also forwards their source headers.
                 record.headers().add(random.pick(List.of("trace", "braid.topic", "braid.offset")), "0".getBytes(UTF_8));
@@ -99,14 +85,14 @@ public final class TopicWriter {
                 if (failure == null) {
                     cluster.ledger.onStored(write, stored.offset());
                 } else {
-                    cluster.world.log(write + " failed: " + failure);
+                    world.log(write + " failed: " + failure);
                 }
             });
         }
     }
 
     public void flush() throws Exception {
-        cluster.world.await("the acknowledgments of " + name, () -> pending == 0);
+        world.await("the acknowledgments of " + name, () -> pending == 0);
     }
 
     void kill() {

@@ -7,8 +7,8 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
 import io.braid.simulation.views.ViewOracle.Sighting;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /** Checks that each shard's expiry mark covers the committed records that have expired from the view. */
-final class ExpiryOracle {
+final class ExpiryOracle extends Actor {
     /** The time until every retention check knows the new view. */
     private static final long SETTLE_MS = 1_000;
 
@@ -35,8 +35,6 @@ final class ExpiryOracle {
         }
     }
 
-    private final Cluster cluster;
-    private final World world;
     private final List<Purge> purges = new ArrayList<>();
     private final Set<Integer> unreadableShards = new HashSet<>();
     private final Map<Integer, Long> marks = new HashMap<>();
@@ -44,19 +42,16 @@ final class ExpiryOracle {
     private boolean verifying;
 
     ExpiryOracle(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
-        Probes.around("io.braid.broker.shard.ShardDeletions.moveLogStart", call -> {
-            cluster.caller()
-                    .flatMap(machine -> cluster.image().topic(call.argument(Uuid.class)))
-                    .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX) && leads(call))
-                    .ifPresent(topic -> onPurge(topic, call));
-            return call.proceed();
-        });
-        Probes.after("io.braid.broker.shard.FollowedDeletions.giveUp", call -> cluster.caller()
-                .ifPresent(machine -> unreadableShards.add(shardId(call))));
-        Probes.after("io.braid.broker.shard.ShardRetention.start", call -> {
-            if (verifying && cluster.caller().isPresent() && leads(call)) {
+        super(cluster);
+        cluster.probes.before("broker.shard.ShardDeletions.moveLogStart", (machine, call, result) -> cluster.image()
+                .topic(call.argument(Uuid.class))
+                .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX) && leads(call))
+                .ifPresent(topic -> onPurge(topic, call)));
+        cluster.probes.after(
+                "broker.shard.FollowedDeletions.giveUp",
+                (machine, call, result) -> unreadableShards.add(shardId(call)));
+        cluster.probes.after("broker.shard.ShardRetention.start", (machine, call, result) -> {
+            if (verifying && leads(call)) {
                 marks.put(shardId(call), logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
             }
         });
@@ -74,15 +69,15 @@ final class ExpiryOracle {
     }
 
     private static int shardId(Probes.Call call) {
-        return Probes.read(call.self(), "host.shardId", Integer.class);
+        return call.field("host.shardId", Integer.class);
     }
 
     private static boolean leads(Probes.Call call) {
-        return Probes.read(call.self(), "replica", ShardReplica.class).leads();
+        return call.field("replica", ShardReplica.class).leads();
     }
 
     private static long logStart(Probes.Call call, Uuid topic, int storedAs) {
-        ShardReplica replica = Probes.read(call.self(), "replica", ShardReplica.class);
+        ShardReplica replica = call.field("replica", ShardReplica.class);
         int row = replica.find(topic, storedAs);
         return row < 0 ? 0 : replica.logStartOffset(row);
     }

@@ -4,8 +4,8 @@ import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.TopicImage;
 import io.braid.protocol.ViewQuery;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
-import io.braid.simulation.topics.TopicClient;
 import io.braid.simulation.views.ViewOracle.Sighting;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +17,10 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Looks up a view's offsets by position, time and number of records. */
-record ViewLookups(TopicClient client, ViewOracle oracle) {
+record ViewLookups(Cluster cluster, ViewOracle oracle) {
     /** Checks the results that hold during faults. */
     void lookUp(SeededRandom random) throws InterruptedException {
-        TopicPartition partition = random.pick(client.partitions(ViewWorkload.VIEW));
+        TopicPartition partition = random.pick(cluster.topics.partitions(ViewWorkload.VIEW));
         IsolationLevel isolation = random.pick(List.of(IsolationLevel.values()));
         long timestamp = SimProcess.current().clock().wallMs() - random.between(0, 20_000);
         long found = request(partition, isolation, query -> query.setTimestamp(timestamp))
@@ -37,7 +37,7 @@ record ViewLookups(TopicClient client, ViewOracle oracle) {
         List<String> differences = new ArrayList<>();
         long start = request(partition, query -> query.setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP))
                 .offset();
-        client.cluster().world.check(start <= 0, "a view starts at offset 0", () -> partition + " starts at " + start);
+        cluster.world.check(start <= 0, "a view starts at offset 0", () -> partition + " starts at " + start);
         if (records.isEmpty()) {
             return differences;
         }
@@ -78,13 +78,13 @@ record ViewLookups(TopicClient client, ViewOracle oracle) {
     private ListOffsetsPartitionResponse request(
             TopicPartition partition, IsolationLevel isolation, Consumer<ListOffsetsPartition> query)
             throws InterruptedException {
-        TopicImage view = client.cluster().image().topic(partition.topic()).orElseThrow();
-        var response = new PartitionOperations(client.leaderOf(view, partition.partition()))
+        TopicImage view = cluster.image().topic(partition.topic()).orElseThrow();
+        var response = new PartitionOperations(cluster.topics.leaderOf(view, partition.partition()))
                 .offsets(
                         List.of(partition),
                         isolation,
                         (unused, data) -> query.accept(data.setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)));
-        return client.cluster().world.succeeds("look up " + partition, response)
+        return cluster.world.succeeds("look up " + partition, response)
                 ? response.join().get(partition)
                 : new ListOffsetsPartitionResponse();
     }

@@ -2,8 +2,8 @@ package io.braid.simulation.views;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -16,19 +16,16 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
 /** Checks that a view shows each record at one offset, in the order of its partition, and to every reader. */
-final class ViewOracle {
+final class ViewOracle extends Actor {
     record Sighting(Write write, int partition, long offset, long timestamp) {}
 
-    private final Cluster cluster;
-    private final World world;
     private final Map<Write, Sighting> byWrite = new HashMap<>();
     private final Map<Integer, NavigableMap<Long, Sighting>> byOffset = new HashMap<>();
     /** The view's offset for each offset of a source partition, per partition of the view. */
     private final Map<String, NavigableMap<Long, Long>> bySource = new HashMap<>();
 
     ViewOracle(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
+        super(cluster);
     }
 
     /** Returns the records that any reader has received from a partition of the view. */

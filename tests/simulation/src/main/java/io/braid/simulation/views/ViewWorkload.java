@@ -4,12 +4,12 @@ import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.ledger.Write;
-import io.braid.simulation.topics.TopicClient;
 import io.braid.simulation.topics.TopicWriter;
 import io.braid.simulation.views.ViewOracle.Sighting;
 import java.time.Duration;
@@ -23,11 +23,10 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads a view of the shared topics with a group and with consumers that seek, and compares it with the topics. */
-public final class ViewWorkload implements Workload {
+public final class ViewWorkload extends Actor implements Workload {
     public static final List<Bug> BUGS = List.of(new Bug(
             "view-keeps-forged-headers",
             "a view keeps a producer's own source headers",
@@ -38,9 +37,6 @@ public final class ViewWorkload implements Workload {
     static final String PREFIX = "app.";
     private static final String GROUP = "view-readers";
 
-    private final Cluster cluster;
-    private final World world;
-    private final TopicClient client;
     private final ViewOracle oracle;
     private final ViewLookups lookups;
     private final ExpiryOracle expiry;
@@ -50,25 +46,17 @@ public final class ViewWorkload implements Workload {
     private Set<Write> shown = Set.of();
 
     public ViewWorkload(Cluster cluster) {
-        this.cluster = cluster;
-        world = cluster.world;
-        client = new TopicClient(cluster);
+        super(cluster);
         oracle = new ViewOracle(cluster);
         expiry = new ExpiryOracle(cluster);
-        lookups = new ViewLookups(client, oracle);
+        lookups = new ViewLookups(cluster, oracle);
     }
 
     @Override
     public void start() throws Exception {
-        client.create(VIEW, -1, Map.of(TopicImage.VIEW_OF, PREFIX));
+        cluster.topics.create(VIEW, -1, TopicImage.VIEW_OF + "=" + PREFIX);
         // The group must read later partitions from their start too, although auto.offset.reset is latest.
-        var starts = client.partitions(VIEW).stream()
-                .collect(Collectors.toMap(partition -> partition, partition -> new OffsetAndMetadata(0)));
-        world.await(
-                "the offsets of " + GROUP,
-                () -> world.succeeds(
-                        "reset " + GROUP,
-                        cluster.admin().alterConsumerGroupOffsets(GROUP, starts).all()));
+        world.await("the offsets of " + GROUP, () -> cluster.changes().rewind(GROUP, cluster.topics.partitions(VIEW)));
         expiry.onViewCreated();
         world.spawn(GROUP, this::follow);
         writer = new TopicWriter(cluster, "view-writer").keepWriting(cluster.ledger.shared());
@@ -76,14 +64,10 @@ public final class ViewWorkload implements Workload {
 
     private void follow() throws InterruptedException {
         var consumer = cluster.kafkaConsumer(
-                "group.id",
-                GROUP,
-                "isolation.level",
-                "read_committed",
-                "metadata.max.age.ms",
-                3_000,
-                "max.poll.interval.ms",
-                World.JOIN_TIMEOUT_MS);
+                "group.id=" + GROUP,
+                "isolation.level=read_committed",
+                "metadata.max.age.ms=3000",
+                "max.poll.interval.ms=" + World.JOIN_TIMEOUT_MS);
         consumer.subscribe(List.of(VIEW));
         while (true) {
             // A rebalance between two polls may rewind the consumer.
@@ -98,11 +82,11 @@ public final class ViewWorkload implements Workload {
     }
 
     private void checkCommitted(Write write) {
-        Write.Decision decision = write.decision.get();
+
         world.check(
-                decision == Write.Decision.COMMITTED || decision == Write.Decision.UNKNOWN,
+                write.mayBeCommitted(),
                 "read_committed returns only committed records",
-                () -> "the view returned " + write + ", whose transaction is " + decision);
+                () -> "the view returned " + write + ", whose transaction is " + write.decision.get());
     }
 
     @Override
@@ -115,13 +99,10 @@ public final class ViewWorkload implements Workload {
     private void seek(SeededRandom random) {
         boolean committed = random.oneIn(2);
         var consumer = cluster.kafkaConsumer(
-                "isolation.level",
-                committed ? "read_committed" : "read_uncommitted",
-                "auto.offset.reset",
-                "none",
-                "max.partition.fetch.bytes",
-                random.pick(List.of(1, 4_000, 1 << 20)));
-        TopicPartition partition = random.pick(client.partitions(VIEW));
+                "isolation.level=" + (committed ? "read_committed" : "read_uncommitted"),
+                "auto.offset.reset=none",
+                "max.partition.fetch.bytes=" + (random.pick(List.of(1, 4_000, 1 << 20))));
+        TopicPartition partition = random.pick(cluster.topics.partitions(VIEW));
         NavigableMap<Long, Sighting> seen = oracle.seen(partition.partition());
         long offset = seen.isEmpty() ? 0 : random.between(0, seen.lastKey());
         Map<Integer, Long> positions = new HashMap<>(Map.of(partition.partition(), offset));
@@ -149,22 +130,22 @@ public final class ViewWorkload implements Workload {
                 .limit(2)
                 .map(write -> GROUP + " to receive " + write)
                 .toList());
-        client.awaitReads(this::differences);
+        cluster.topics.awaitReads(this::differences);
         expiry.verify(oracle, shown);
     }
 
     private Stream<Write> owed() {
-        return cluster.ledger.writes().stream()
-                .filter(write -> cluster.ledger.shared().contains(write.topic) && write.isOwed());
+        return cluster.ledger.owed(cluster.ledger.shared());
     }
 
     /** Compares the view with its topics. Deletions reach the leftovers of moves a few seconds late. */
     private List<String> differences() throws Exception {
         Set<Write> stored = new HashSet<>();
-        client.read(cluster.ledger.shared().stream().map(topic -> topic.name).toList())
+        cluster.topics
+                .read(cluster.ledger.sharedNames())
                 .forEach(record -> stored.add(cluster.ledger.find(record.value())));
         Map<Integer, Long> positions = new HashMap<>();
-        List<Sighting> records = client.read(List.of(VIEW)).stream()
+        List<Sighting> records = cluster.topics.read(List.of(VIEW)).stream()
                 .map(record -> oracle.onRecord(record, positions))
                 .toList();
         shown = records.stream().map(Sighting::write).collect(Collectors.toSet());
@@ -173,7 +154,7 @@ public final class ViewWorkload implements Workload {
         records.stream()
                 .filter(record -> !stored.contains(record.write()))
                 .forEach(record -> differences.add("the view to drop the deleted " + record));
-        for (TopicPartition partition : client.partitions(VIEW)) {
+        for (TopicPartition partition : cluster.topics.partitions(VIEW)) {
             if (differences.isEmpty()) {
                 differences.addAll(lookups.differences(
                         partition,

@@ -1,26 +1,29 @@
-package io.braid.simulation.replication;
+package io.braid.simulation.cluster;
 
 import io.braid.simulation.agent.Probes;
-import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.Optional;
 
 /** Observes methods on the live nodes of one cluster. Class names are relative to {@code io.braid}. */
-record NodeProbes(Cluster cluster) {
+public record NodeProbes(Cluster cluster) {
     /** Receives a call, whose result is null if it has not run yet. */
-    interface Observer {
+    public interface Observer {
         void on(Machine machine, Probes.Call call, Object result) throws Exception;
     }
 
-    void before(String target, Observer observer) {
+    /** Wraps a method. Other clusters and the clients run it unchanged. */
+    public void around(String target, Probes.Probe probe) {
+        Probes.around("io.braid." + target, call -> cluster.caller().isPresent() ? probe.run(call) : call.proceed());
+    }
+
+    public void before(String target, Observer observer) {
         Probes.around("io.braid." + target, call -> {
             report(observer, call, null);
             return call.proceed();
         });
     }
 
-    void after(String target, Observer observer) {
+    public void after(String target, Observer observer) {
         Probes.around("io.braid." + target, call -> {
             Object result = call.proceed();
             report(observer, call, result);
@@ -28,7 +31,7 @@ record NodeProbes(Cluster cluster) {
         });
     }
 
-    void count(String target, String situation) {
+    public void count(String target, String situation) {
         after(target, (machine, call, result) -> cluster.world.tally.count(situation));
     }
 

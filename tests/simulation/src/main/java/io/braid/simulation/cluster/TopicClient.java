@@ -1,4 +1,4 @@
-package io.braid.simulation.topics;
+package io.braid.simulation.cluster;
 
 import io.braid.broker.operations.RequestSender;
 import io.braid.controller.Command;
@@ -8,11 +8,6 @@ import io.braid.controller.RequestId;
 import io.braid.image.TopicImage;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.simulation.SeededRandom;
-import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.Machine;
-import io.braid.simulation.cluster.Requests;
-import io.braid.simulation.cluster.World;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Reader;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
@@ -38,9 +33,19 @@ public record TopicClient(Cluster cluster) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long RECHECK_MS = 3_000;
 
+    /** Describes a topic with the default replication factor. A view has -1 partitions. */
+    public static NewTopic newTopic(String name, int partitions, String... configs) {
+        return new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(Cluster.parse(configs));
+    }
+
+    /** Like {@link #create}, and starts the topic's history in the ledger. */
+    public TopicHistory createChecked(String name, int partitions, String... configs) throws Exception {
+        return cluster.ledger.add(name, create(name, partitions, configs).partitionCount());
+    }
+
     /** Creates a topic unless it exists, and retries through faults. */
-    public TopicImage create(String name, int partitions, Map<String, String> configs) throws Exception {
-        NewTopic topic = new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(configs);
+    public TopicImage create(String name, int partitions, String... configs) throws Exception {
+        NewTopic topic = newTopic(name, partitions, configs);
         cluster.world.await("the creation of " + name, () -> {
             cluster.changes().create(topic);
             return cluster.image().topic(name).isPresent();
@@ -68,7 +73,7 @@ public record TopicClient(Cluster cluster) {
         return set(new ConfigResource(ConfigResource.Type.TOPIC, name), key, value);
     }
 
-    boolean set(ConfigResource resource, String key, Object value) throws InterruptedException {
+    public boolean set(ConfigResource resource, String key, Object value) throws InterruptedException {
         return cluster.changes().configure(resource, Map.of(key, value.toString()), AlterConfigOp.OpType.SET);
     }
 
@@ -88,9 +93,9 @@ public record TopicClient(Cluster cluster) {
         List<TopicPartition> partitions =
                 topics.stream().flatMap(topic -> partitions(topic).stream()).toList();
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
-        SimProcess reader = cluster.world.spawn("topic-reader", () -> {
+        cluster.world.run("topic-reader", "a reader to reach the end of " + topics, () -> {
             KafkaConsumer<String, String> consumer = cluster.kafkaConsumer(
-                    "auto.offset.reset", "earliest", "fetch.max.wait.ms", 100, "isolation.level", isolation.toString());
+                    "auto.offset.reset=earliest", "fetch.max.wait.ms=100", "isolation.level=" + isolation);
             consumer.assign(partitions);
             consumer.endOffsets(partitions).forEach((partition, end) -> {
                 while (consumer.position(partition) < end) {
@@ -98,19 +103,19 @@ public record TopicClient(Cluster cluster) {
                 }
             });
         });
-        cluster.world.await("a reader to reach the end of " + topics, () -> !reader.isAlive());
+
         return records;
     }
 
-    /** Reads a topic of a {@link TopicWriter}, and checks its records. Retries if a deposed leader omits the last ones. */
+    /** Reads a topic, and checks its records against the ledger. Retries if a deposed leader omits the last ones. */
     public List<Write> readChecked(TopicHistory topic) throws Exception {
         List<Write> writes = new ArrayList<>();
         awaitReads(() -> {
             Reader reader = new Reader(cluster.ledger, "topic-reader", false);
             writes.clear();
             for (ConsumerRecord<String, String> record : read(List.of(topic.name))) {
-                Write write = reader.onRecord(
-                        record.topic(), record.partition(), record.offset(), TopicWriter.valueOf(record));
+                Write write =
+                        reader.onRecord(record.topic(), record.partition(), record.offset(), Write.valueOf(record));
                 cluster.world.check(write.topic == topic, "a re-created topic starts empty", write::toString);
                 writes.add(write);
             }
