@@ -8,7 +8,6 @@ import io.braid.log.files.DirectoryState;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.CorruptIndexException;
-import io.braid.log.index.PackedIndexWriter;
 import io.braid.log.index.SegmentIndexWriter;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.merge.LiveManifest;
@@ -346,11 +345,7 @@ final class MaintenanceLanes {
                 nowMs);
         Segment.InMemory rolled = segment.inMemory();
         Path index = LogFiles.index(segment.file().path());
-        if (context.usesNewestFormat()) {
-            PackedIndexWriter.write(index, info, rolled.partitions(), rolled.rows(), older);
-        } else {
-            SegmentIndexWriter.write(index, info, rolled.partitions(), rolled.rows(), older);
-        }
+        SegmentIndexWriter.write(index, info, rolled.partitions(), rolled.rows(), older, context.usesNewestFormat());
         deleted.save();
         return info;
     }

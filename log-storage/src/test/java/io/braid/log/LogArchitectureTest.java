@@ -25,10 +25,6 @@ import io.braid.log.disk.TmpfsMemory;
 import io.braid.log.disk.Uninterrupted;
 import io.braid.log.files.LogFiles;
 import io.braid.log.files.Preallocation;
-import io.braid.log.index.PackedIndexWriter;
-import io.braid.log.index.SegmentIndexBuilder;
-import io.braid.log.index.SegmentIndexWriter;
-import io.braid.log.index.SortedIndexBuilder;
 import io.braid.log.rows.RowFileWriter;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.SegmentFile;
@@ -66,10 +62,6 @@ class LogArchitectureTest {
                     FlushMark.class,
                     RowFileWriter.class,
                     RunFiles.class,
-                    SegmentIndexBuilder.class,
-                    SegmentIndexWriter.class,
-                    PackedIndexWriter.class,
-                    SortedIndexBuilder.class,
                     LogSnapshot.class,
                     SnapshotInstall.class,
                     DurableFiles.class,
@@ -80,8 +72,7 @@ class LogArchitectureTest {
             .or(simpleName("ObjectFile"))
             .or(simpleName("DeferredBatches"))
             .or(simpleName("SortedOutput"))
-            .or(simpleName("Replacements"))
-            .or(simpleName("PackedIndexBuilder"));
+            .or(simpleName("Replacements"));
 
     /**
      * The classes that run on the threads of their owner. The archive has its own threads, and the other

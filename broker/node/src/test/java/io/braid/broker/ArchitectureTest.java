@@ -135,7 +135,6 @@ class ArchitectureTest {
             "CheckpointFormat",
             "FullCheckpointWriter",
             "PackedIndexBuilder",
-            "PackedIndexWriter",
             "SortedIndexBuilder",
             "SegmentIndex",
             "SegmentIndexBuilder",

@@ -176,7 +176,7 @@ final class CatalogFollower extends ArchiveJob {
         for (Segment segment :
                 next.except(before).stream().filter(Segment::isCompacted).toList()) {
             segment.index().forEach(entry -> {
-                PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                PartitionKey key = entry.key();
                 PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
                 List<SegmentSlice> slices = compacted.slices(key);
                 if (state != null && slices.get(slices.size() - 1).segment() == segment) {

@@ -19,7 +19,7 @@ public record ObjectUsage(long liveBytes, long deadBytes) {
         for (DirectoryEntry entry = walk.next().orElse(null);
                 entry != null;
                 entry = walk.next().orElse(null)) {
-            PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+            PartitionKey key = entry.key();
             PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
             long start = state == null
                     ? Long.MAX_VALUE

@@ -51,7 +51,7 @@ final class UnreadableRanges {
         for (DirectoryEntry entry = walk.next().orElse(null);
                 entry != null && hasRoom();
                 entry = walk.next().orElse(null)) {
-            PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+            PartitionKey key = entry.key();
             PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
             if (state == null) {
                 continue;

@@ -2,6 +2,7 @@ package io.braid.log.disk;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -24,6 +25,19 @@ public final class DurableFiles {
         force(temporary);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         force(file.getParent());
+    }
+
+    /** Opens a file for writing, and creates or empties it. The caller must fsync it. */
+    public static FileChannel create(Path file) throws IOException {
+        return FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+    }
+
+    /** Writes all remaining bytes at a position, without an fsync. */
+    public static void write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
+        for (long at = position; bytes.hasRemaining(); ) {
+            at += file.write(bytes, at);
+        }
     }
 
     /** Creates a directory and its missing parents. Also fsyncs the name of a directory that a killed process created. */

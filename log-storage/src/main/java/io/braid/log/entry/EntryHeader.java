@@ -1,5 +1,6 @@
 package io.braid.log.entry;
 
+import io.braid.log.index.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -247,6 +248,10 @@ public final class EntryHeader {
 
     public static int partition(ByteBuffer buffer, int at) {
         return buffer.getInt(at + PARTITION);
+    }
+
+    public static PartitionKey key(ByteBuffer buffer, int at) {
+        return new PartitionKey(topicIdMsb(buffer, at), topicIdLsb(buffer, at), partition(buffer, at));
     }
 
     /** Returns the tag of the log that the entry belongs to. */

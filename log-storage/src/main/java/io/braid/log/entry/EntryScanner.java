@@ -122,6 +122,11 @@ public final class EntryScanner {
         }
     }
 
+    /** Moves to the next valid entry, whatever its LSN, and skips any corruption. Returns false if there is none. */
+    public boolean nextValid() throws IOException {
+        return next(ANY_LSN) == Step.ENTRY || search(ANY_LSN);
+    }
+
     /** Enters a data frame or skips a metadata frame. Returns null if the scan should continue. */
     private Step enterFrame() throws IOException {
         int at = fill(position, FRAME_BYTES);
@@ -317,6 +322,15 @@ public final class EntryScanner {
     public int payload() {
         int header = header();
         return header + EntryHeader.SIZE + EntryHeader.taggedLength(window, header);
+    }
+
+    /** Returns the file position of the current entry's payload. */
+    public long payloadPosition() {
+        return entryPosition + (payload() - header());
+    }
+
+    public long lsn() {
+        return EntryHeader.lsn(window, header());
     }
 
     private int index(long at) {

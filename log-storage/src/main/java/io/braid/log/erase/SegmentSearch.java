@@ -57,7 +57,7 @@ final class SegmentSearch implements AutoCloseable {
         unreadable = view.segments().hasLost(segment.ordinal()) ? new IOException(CORRUPT) : null;
         segment.index().forEach(entry -> {
             budget.spend(ENTRY_BYTES);
-            PartitionKey partition = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+            PartitionKey partition = entry.key();
             found |= topics.isErased(partition);
             Uuid topicId = new Uuid(entry.topicIdMsb(), entry.topicIdLsb());
             long endOffset = found ? 0 : eraser.erased().endOffset(topicId, entry.partition());

@@ -85,6 +85,18 @@ public final class ActiveIndexView {
                 maxTimestamp(row));
     }
 
+    BatchRow row(int row, long lsn) {
+        return new BatchRow(
+                baseOffset(row),
+                rows.getInt(row, ActiveRow.LAST_OFFSET_DELTA),
+                position(row),
+                sizeBytes(row),
+                leaderEpoch(row),
+                maxTimestamp(row),
+                runningMaxTimestamp(row),
+                lsn);
+    }
+
     public long baseOffset(int row) {
         return rows.getLong(row, ActiveRow.BASE_OFFSET);
     }

@@ -27,4 +27,8 @@ public record DirectoryEntry(
         int lastLeaderEpoch,
         int previousSegment,
         int jumpSegment,
-        int jumpRank) {}
+        int jumpRank) {
+    public PartitionKey key() {
+        return new PartitionKey(topicIdMsb, topicIdLsb, partition);
+    }
+}

@@ -5,6 +5,7 @@ import io.braid.log.rows.RowFile;
 import io.braid.log.rows.RowFileWriter;
 import io.braid.log.rows.Section;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -13,9 +14,6 @@ import java.util.List;
  */
 final class Fences {
     static final int ROW_BYTES = 28;
-
-    private static final int FIRST_ROW = 20;
-    private static final int FIRST_ENTRY = 24;
 
     private final long[] idMsbs;
     private final long[] idLsbs;
@@ -33,12 +31,12 @@ final class Fences {
         firstEntries = new int[pages];
         RowCursor cursor = new RowCursor();
         for (int page = 0; page < pages; page++) {
-            cursor.seek(file, section, page);
-            idMsbs[page] = cursor.getLong(IndexFormat.KEY_ID_MSB);
-            idLsbs[page] = cursor.getLong(IndexFormat.KEY_ID_LSB);
-            partitions[page] = cursor.getInt(IndexFormat.KEY_PARTITION);
-            firstRows[page] = cursor.getInt(FIRST_ROW);
-            firstEntries[page] = cursor.getInt(FIRST_ENTRY);
+            ByteBuffer row = cursor.row(file, section, page);
+            idMsbs[page] = row.getLong();
+            idLsbs[page] = row.getLong();
+            partitions[page] = row.getInt();
+            firstRows[page] = row.getInt();
+            firstEntries[page] = row.getInt();
         }
     }
 
@@ -50,11 +48,8 @@ final class Fences {
             while (owner < page || PackedPage.ENTRIES.rows(pages.get(owner)) == 0) {
                 owner++;
             }
-            PartitionKey key = PackedPage.key(pages.get(owner), 0);
-            writer.row()
-                    .putLong(key.idMsb())
-                    .putLong(key.idLsb())
-                    .putInt(key.partition())
+            PackedPage.key(pages.get(owner), 0)
+                    .write(writer.row())
                     .putInt(PackedPage.firstRow(pages.get(page)))
                     .putInt(PackedPage.firstEntry(pages.get(page)));
         }

@@ -4,6 +4,7 @@ import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,9 +40,8 @@ final class FixedDirectory implements Directory {
     private void checkFences() throws IOException {
         Section below = entries;
         for (Section level : fences) {
-            long pages = (below.rows() + below.rowsPerPage() - 1) / below.rowsPerPage();
-            if (level.rows() != pages) {
-                throw file.corrupt("has " + level.rows() + " fences for " + pages + " pages");
+            if (level.rows() != below.pages()) {
+                throw file.corrupt("has " + level.rows() + " fences for " + below.pages() + " pages");
             }
             below = level;
         }
@@ -102,51 +102,65 @@ final class FixedDirectory implements Directory {
     }
 
     private int compare(RowCursor cursor, Section section, int row, PartitionKey key) throws IOException {
-        cursor.seek(file, section, row);
-        return PartitionKey.compare(
-                cursor.getLong(IndexFormat.KEY_ID_MSB),
-                cursor.getLong(IndexFormat.KEY_ID_LSB),
-                cursor.getInt(IndexFormat.KEY_PARTITION),
-                key.idMsb(),
-                key.idLsb(),
-                key.partition());
+        ByteBuffer in = cursor.row(file, section, row);
+        return PartitionKey.compare(in.getLong(), in.getLong(), in.getInt(), key.idMsb(), key.idLsb(), key.partition());
     }
 
     @Override
     public DirectoryEntry entry(RowCursor cursor, int row) throws IOException {
-        cursor.seek(file, entries, row);
+        ByteBuffer in = cursor.row(file, entries, row);
+        PartitionKey key = PartitionKey.read(in);
+        int firstRow = in.getInt();
+        int count = in.getInt();
+        int lastLeaderEpoch = in.getInt();
         DirectoryEntry entry = new DirectoryEntry(
-                cursor.getLong(IndexFormat.KEY_ID_MSB),
-                cursor.getLong(IndexFormat.KEY_ID_LSB),
-                cursor.getInt(IndexFormat.KEY_PARTITION),
-                cursor.getLong(IndexFormat.FIRST_OFFSET),
-                cursor.getLong(IndexFormat.LAST_OFFSET),
-                cursor.getInt(IndexFormat.FIRST_ROW),
-                cursor.getInt(IndexFormat.ROW_COUNT),
-                cursor.getLong(IndexFormat.BYTES),
-                cursor.getLong(IndexFormat.MAX_TIMESTAMP),
-                cursor.getLong(IndexFormat.RUNNING_MAX_TIMESTAMP),
-                cursor.getInt(IndexFormat.LAST_LEADER_EPOCH),
-                cursor.getInt(IndexFormat.PREVIOUS_SEGMENT),
-                cursor.getInt(IndexFormat.JUMP_SEGMENT),
-                cursor.getByte(IndexFormat.JUMP_RANK));
+                key.idMsb(),
+                key.idLsb(),
+                key.partition(),
+                in.getLong(),
+                in.getLong(),
+                firstRow,
+                count,
+                in.getLong(),
+                in.getLong(),
+                in.getLong(),
+                lastLeaderEpoch,
+                in.getInt(),
+                in.getInt(),
+                in.get());
         if (!Directory.isValid(entry, firstSegment, batches())) {
             throw file.corrupt("has an invalid directory entry in row " + row);
         }
         return entry;
     }
 
+    static void write(ByteBuffer out, DirectoryEntry entry) {
+        entry.key().write(out).putInt(entry.firstRow()).putInt(entry.batches()).putInt(entry.lastLeaderEpoch());
+        out.putLong(entry.firstOffset()).putLong(entry.lastOffset()).putLong(entry.bytes());
+        out.putLong(entry.maxTimestamp()).putLong(entry.runningMaxTimestamp());
+        out.putInt(entry.previousSegment()).putInt(entry.jumpSegment()).put((byte) entry.jumpRank());
+    }
+
     @Override
     public BatchRow batch(RowCursor cursor, int row) throws IOException {
-        cursor.seek(file, batches, row);
+        ByteBuffer in = cursor.row(file, batches, row);
         return new BatchRow(
-                cursor.getLong(IndexFormat.BATCH_BASE_OFFSET),
-                cursor.getInt(IndexFormat.BATCH_LAST_OFFSET_DELTA),
-                Integer.toUnsignedLong(cursor.getInt(IndexFormat.BATCH_POSITION)),
-                cursor.getInt(IndexFormat.BATCH_SIZE),
-                cursor.getInt(IndexFormat.BATCH_LEADER_EPOCH),
-                cursor.getLong(IndexFormat.BATCH_MAX_TIMESTAMP),
-                cursor.getLong(IndexFormat.BATCH_RUNNING_MAX_TIMESTAMP),
-                hasLsns() ? cursor.getLong(IndexFormat.BATCH_LSN) : -1);
+                in.getLong(),
+                in.getInt(),
+                Integer.toUnsignedLong(in.getInt()),
+                in.getInt(),
+                in.getInt(),
+                in.getLong(),
+                in.getLong(),
+                hasLsns() ? in.getLong() : -1);
+    }
+
+    static void write(ByteBuffer out, BatchRow batch, boolean hasLsns) {
+        out.putLong(batch.baseOffset()).putInt(batch.lastOffsetDelta());
+        out.putInt((int) batch.position()).putInt(batch.sizeBytes()).putInt(batch.leaderEpoch());
+        out.putLong(batch.maxTimestamp()).putLong(batch.runningMaxTimestamp());
+        if (hasLsns) {
+            out.putLong(batch.lsn());
+        }
     }
 }

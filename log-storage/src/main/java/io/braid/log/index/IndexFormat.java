@@ -102,41 +102,15 @@ final class IndexFormat {
     /** See {@link SegmentIndex#omittedBytes}. Only in the packed index of an unsorted segment. */
     static final int TAG_OMITTED_BYTES = 21;
 
-    /** The key fields of directory and fence rows. */
-    static final int KEY_ID_MSB = 0;
-
-    static final int KEY_ID_LSB = 8;
-    static final int KEY_PARTITION = 16;
     static final int FENCE_BYTES = 20;
 
-    static final int FIRST_ROW = 20;
-    static final int ROW_COUNT = 24;
-    static final int LAST_LEADER_EPOCH = 28;
-    static final int FIRST_OFFSET = 32;
-    static final int LAST_OFFSET = 40;
-    static final int BYTES = 48;
-    static final int MAX_TIMESTAMP = 56;
-    static final int RUNNING_MAX_TIMESTAMP = 64;
-    static final int PREVIOUS_SEGMENT = 72;
-    static final int JUMP_SEGMENT = 76;
-    static final int JUMP_RANK = 80;
     static final int DIRECTORY_BYTES = 88;
 
-    static final int BATCH_BASE_OFFSET = 0;
-    static final int BATCH_LAST_OFFSET_DELTA = 8;
-    static final int BATCH_POSITION = 12;
-    static final int BATCH_SIZE = 16;
-    static final int BATCH_LEADER_EPOCH = 20;
-    static final int BATCH_MAX_TIMESTAMP = 24;
-    static final int BATCH_RUNNING_MAX_TIMESTAMP = 32;
     /** The minimum size of a batch row. In a sorted segment, each row also ends with the batch's LSN. */
     static final int BATCH_BYTES = 40;
 
-    static final int BATCH_LSN = 40;
     static final int BATCH_WITH_LSN_BYTES = 48;
 
-    static final int MARK_LSN = 0;
-    static final int MARK_POSITION = 8;
     static final int MARK_BYTES = 16;
 
     private IndexFormat() {}

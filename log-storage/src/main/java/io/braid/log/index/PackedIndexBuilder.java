@@ -1,8 +1,7 @@
 package io.braid.log.index;
 
+import io.braid.log.rows.RowFileWriter;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -30,24 +29,13 @@ final class PackedIndexBuilder implements SortedIndexBuilder {
     }
 
     @Override
-    public void add(
-            long idMsb,
-            long idLsb,
-            int partition,
-            long baseOffset,
-            int lastOffsetDelta,
-            long position,
-            int size,
-            int leaderEpoch,
-            long maxTimestamp,
-            long lsn)
-            throws IOException {
-        if (key == null || key.partition() != partition || key.idMsb() != idMsb || key.idLsb() != idLsb) {
+    public void add(PartitionKey owner, BatchRow batch) throws IOException {
+        if (!owner.equals(key)) {
             endPartition();
-            key = new PartitionKey(idMsb, idLsb, partition);
-            previousSegment = previous.of(idMsb, idLsb, partition);
+            key = owner;
+            previousSegment = previous.of(key);
         }
-        packer.add(baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp, lsn);
+        packer.add(batch);
     }
 
     private void endPartition() throws IOException {
@@ -62,45 +50,29 @@ final class PackedIndexBuilder implements SortedIndexBuilder {
     }
 
     @Override
-    public long write(Path file, SegmentInfo info, SegmentIndexes older) throws IOException {
-        return link(info, older).write(file);
-    }
-
-    @Override
-    public long write(FileChannel into, long at, SegmentInfo info, SegmentIndexes older) throws IOException {
-        return link(info, older).write(into, at);
-    }
-
-    private PackedIndexWriter link(SegmentInfo info, SegmentIndexes older) throws IOException {
+    public long write(RowFileWriter.Target target, SegmentInfo info, SegmentIndexes older) throws IOException {
         endPartition();
-        if (earlyLinks != null) {
-            return new PackedIndexWriter(info, packer, LsnMarks.NONE, true);
-        }
+        PagePacker linked = earlyLinks != null ? packer : link(info, older);
+        return new SegmentIndexWriter(info, linked, LsnMarks.NONE, true, 0).writePacked(target);
+    }
+
+    private PagePacker link(SegmentInfo info, SegmentIndexes older) throws IOException {
         SegmentLinks links = new SegmentLinks(older);
         PagePacker linked = new PagePacker(info.firstSegment());
         List<byte[]> pages = packer.finish();
         for (int i = 0; i < pages.size(); i++) {
             link(pages.set(i, null), links, linked);
         }
-        return new PackedIndexWriter(info, linked, LsnMarks.NONE, true);
+        return linked;
     }
 
     private void link(byte[] page, SegmentLinks links, PagePacker linked) throws IOException {
         int entry = 0;
         for (int i = 0; i < PackedPage.BATCHES.rows(page); i++) {
-            BatchRow batch = PackedPage.batch(page, i);
-            linked.add(
-                    batch.baseOffset(),
-                    batch.lastOffsetDelta(),
-                    batch.position(),
-                    batch.sizeBytes(),
-                    batch.leaderEpoch(),
-                    batch.maxTimestamp(),
-                    batch.lsn());
+            linked.add(PackedPage.batch(page, i));
             if (entry < PackedPage.ENTRIES.rows(page) && PackedPage.lastBatch(page, entry) == i) {
                 DirectoryEntry ended = PackedPage.entry(page, entry++, segment);
-                PartitionKey owner = new PartitionKey(ended.topicIdMsb(), ended.topicIdLsb(), ended.partition());
-                linked.endPartition(owner, links.of(owner, ended.previousSegment()));
+                linked.endPartition(ended.key(), links.of(ended.key(), ended.previousSegment()));
             }
         }
     }

@@ -38,27 +38,19 @@ final class PagePacker {
     }
 
     /** Adds the next batch of the current partition, or the first batch of a partition after {@link #endPartition}. */
-    void add(
-            long baseOffset,
-            int lastOffsetDelta,
-            long position,
-            int size,
-            int leaderEpoch,
-            long maxTimestamp,
-            long lsn) {
-        times = times.with(maxTimestamp);
-        long runningMax = maxTimestamp;
+    void add(BatchRow batch) {
+        times = times.with(batch.maxTimestamp());
         if (newest == null) {
-            firstOffset = baseOffset;
+            firstOffset = batch.baseOffset();
             count = 0;
             bytes = 0;
+            newest = batch;
         } else {
-            runningMax = Math.max(runningMax, newest.runningMaxTimestamp());
             pack(null);
+            newest = batch.after(newest);
         }
-        newest = new BatchRow(baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp, runningMax, lsn);
         count++;
-        bytes += size;
+        bytes += batch.sizeBytes();
     }
 
     /** Assigns the batches added since the last call to a partition, whose key must be above all earlier keys. */

@@ -1,9 +1,34 @@
 package io.braid.log.index;
 
+import io.braid.log.table.PartitionTableSnapshot;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.Uuid;
+
 /** A topic id and partition, ordered by the id as an unsigned number and then by partition. */
 public record PartitionKey(long idMsb, long idLsb, int partition) implements Comparable<PartitionKey> {
     /** The lowest number of a partition that was moved here from another shard. It exceeds every partition count. */
     public static final int FIRST_MOVED = 1 << 24;
+
+    public static PartitionKey of(Uuid topicId, int partition) {
+        return new PartitionKey(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition);
+    }
+
+    public static PartitionKey of(PartitionTableSnapshot table, int row) {
+        return new PartitionKey(table.topicIdMsb(row), table.topicIdLsb(row), table.partition(row));
+    }
+
+    /** Reads the key with which the rows of an index file start. */
+    static PartitionKey read(ByteBuffer in) {
+        return new PartitionKey(in.getLong(), in.getLong(), in.getInt());
+    }
+
+    ByteBuffer write(ByteBuffer out) {
+        return out.putLong(idMsb).putLong(idLsb).putInt(partition);
+    }
+
+    public Uuid topicId() {
+        return new Uuid(idMsb, idLsb);
+    }
 
     static int compare(long idMsb, long idLsb, int partition, long otherMsb, long otherLsb, int otherPartition) {
         int order = Long.compareUnsigned(idMsb, otherMsb);

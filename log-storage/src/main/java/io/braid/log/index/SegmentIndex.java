@@ -7,6 +7,7 @@ import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -160,9 +161,9 @@ public final class SegmentIndex implements AutoCloseable {
         long[] positions = new long[size];
         RowCursor cursor = new RowCursor();
         for (int row = 0; row < size; row++) {
-            cursor.seek(file, section.get(), row);
-            lsns[row] = cursor.getLong(IndexFormat.MARK_LSN);
-            positions[row] = cursor.getLong(IndexFormat.MARK_POSITION);
+            ByteBuffer mark = cursor.row(file, section.get(), row);
+            lsns[row] = mark.getLong();
+            positions[row] = mark.getLong();
         }
         return new LsnMarks(lsns, positions, size);
     }
@@ -176,7 +177,7 @@ public final class SegmentIndex implements AutoCloseable {
         return find(new PartitionKey(idMsb, idLsb, partition));
     }
 
-    Optional<DirectoryEntry> find(PartitionKey key) throws IOException {
+    public Optional<DirectoryEntry> find(PartitionKey key) throws IOException {
         return directory.find(cursor(), key);
     }
 
@@ -195,6 +196,16 @@ public final class SegmentIndex implements AutoCloseable {
                 return;
             }
         }
+    }
+
+    /** Returns whether the test holds for any partition. Tests them in key order, up to the first match. */
+    public boolean anyMatch(Visitor test) throws IOException {
+        boolean[] found = {false};
+        forEach(entry -> {
+            found[0] = test.visit(entry);
+            return !found[0];
+        });
+        return found[0];
     }
 
     public interface BatchVisitor {
@@ -228,8 +239,7 @@ public final class SegmentIndex implements AutoCloseable {
 
     /** Returns the key in a row of the directory. */
     public PartitionKey key(int row) throws IOException {
-        DirectoryEntry entry = directory.entry(cursor(), row);
-        return new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+        return directory.entry(cursor(), row).key();
     }
 
     /** Returns the batch in a row. A directory entry's rows are {@code firstRow ... firstRow + batches - 1}. */
@@ -250,7 +260,7 @@ public final class SegmentIndex implements AutoCloseable {
                 batch.maxTimestamp());
     }
 
-    BatchRow row(int row) throws IOException {
+    public BatchRow row(int row) throws IOException {
         return directory.batch(RowCursor.ofThread(), row);
     }
 

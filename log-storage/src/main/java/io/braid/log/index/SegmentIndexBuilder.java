@@ -1,9 +1,8 @@
 package io.braid.log.index;
 
+import io.braid.log.rows.RowFileWriter;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -14,7 +13,7 @@ import java.util.Optional;
 public final class SegmentIndexBuilder implements SortedIndexBuilder {
     /** Finds a partition's newest segment before the one being indexed, or returns -1. */
     public interface PreviousSegment {
-        int of(long idMsb, long idLsb, int partition) throws IOException;
+        int of(PartitionKey key) throws IOException;
     }
 
     private final PartitionTable partitions = new PartitionTable();
@@ -34,44 +33,31 @@ public final class SegmentIndexBuilder implements SortedIndexBuilder {
     }
 
     /** Adds a batch. Each partition's batches must be added in offset order. */
-    public void add(
-            long idMsb,
-            long idLsb,
-            int partition,
-            long baseOffset,
-            int lastOffsetDelta,
-            long position,
-            int size,
-            int leaderEpoch,
-            long maxTimestamp)
-            throws IOException {
-        int row = partitions.find(idMsb, idLsb, partition);
+    public void addWithoutLsn(PartitionKey key, BatchRow batch) throws IOException {
+        int row = partitions.find(key.idMsb(), key.idLsb(), key.partition());
         if (row < 0) {
-            row = partitions.findOrAdd(idMsb, idLsb, partition);
-            partitions.setNewest(row, previous.of(idMsb, idLsb, partition), -1);
+            row = partitions.findOrAdd(key.idMsb(), key.idLsb(), key.partition());
+            partitions.setNewest(row, previous.of(key), -1);
         }
-        index.add(partitions, row, baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp);
+        index.add(
+                partitions,
+                row,
+                batch.baseOffset(),
+                batch.lastOffsetDelta(),
+                batch.position(),
+                batch.sizeBytes(),
+                batch.leaderEpoch(),
+                batch.maxTimestamp());
     }
 
     @Override
-    public void add(
-            long idMsb,
-            long idLsb,
-            int partition,
-            long baseOffset,
-            int lastOffsetDelta,
-            long position,
-            int size,
-            int leaderEpoch,
-            long maxTimestamp,
-            long lsn)
-            throws IOException {
+    public void add(PartitionKey key, BatchRow batch) throws IOException {
         int row = index.rows();
         if (row >= lsns.length) {
             lsns = Arrays.copyOf(lsns, Math.max(64, 2 * row));
         }
-        lsns[row] = lsn;
-        add(idMsb, idLsb, partition, baseOffset, lastOffsetDelta, position, size, leaderEpoch, maxTimestamp);
+        lsns[row] = batch.lsn();
+        addWithoutLsn(key, batch);
     }
 
     /** See {@link ActiveIndex#mark}. */
@@ -80,13 +66,9 @@ public final class SegmentIndexBuilder implements SortedIndexBuilder {
     }
 
     @Override
-    public long write(Path file, SegmentInfo info, SegmentIndexes older) throws IOException {
-        return new SegmentIndexWriter(info, partitions.snapshot(), index.view(), lsns, older).write(file);
-    }
-
-    @Override
-    public long write(FileChannel into, long at, SegmentInfo info, SegmentIndexes older) throws IOException {
-        return new SegmentIndexWriter(info, partitions.snapshot(), index.view(), lsns, older).write(into, at);
+    public long write(RowFileWriter.Target target, SegmentInfo info, SegmentIndexes older) throws IOException {
+        SegmentKeys keys = new SegmentKeys(partitions.snapshot(), index.view());
+        return SegmentIndexWriter.of(info, keys, index.view(), lsns, older).writeFixed(target);
     }
 
     /**
@@ -94,11 +76,10 @@ public final class SegmentIndexBuilder implements SortedIndexBuilder {
      * rebuilding a lost index.
      */
     public static PreviousSegment searching(SegmentIndexes older, int oldest, int below) {
-        return (idMsb, idLsb, partition) -> {
+        return key -> {
             for (int segment = below - 1; segment >= oldest; segment--) {
                 Optional<SegmentIndex> index = older.find(segment);
-                if (index.isPresent()
-                        && index.get().find(idMsb, idLsb, partition).isPresent()) {
+                if (index.isPresent() && index.get().find(key).isPresent()) {
                     return segment;
                 }
             }

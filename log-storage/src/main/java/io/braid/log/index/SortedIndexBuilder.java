@@ -1,7 +1,7 @@
 package io.braid.log.index;
 
+import io.braid.log.rows.RowFileWriter;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** Builds the index of a sorted segment. Owned by one thread; writing blocks and ends its use. */
@@ -21,22 +21,13 @@ public interface SortedIndexBuilder {
     default void linkTo(SegmentIndexes older) {}
 
     /** Adds a batch. Batches must be added in order of partition key and offset. */
-    void add(
-            long idMsb,
-            long idLsb,
-            int partition,
-            long baseOffset,
-            int lastOffsetDelta,
-            long position,
-            int size,
-            int leaderEpoch,
-            long maxTimestamp,
-            long lsn)
-            throws IOException;
+    void add(PartitionKey key, BatchRow batch) throws IOException;
 
     /** Writes the index file like {@link SegmentIndexWriter#write} and returns its size in bytes. */
-    long write(Path file, SegmentInfo info, SegmentIndexes older) throws IOException;
+    default long write(Path file, SegmentInfo info, SegmentIndexes older) throws IOException {
+        return write(RowFileWriter.Target.of(file), info, older);
+    }
 
-    /** Writes the index into a file at the given position, without an fsync, and returns its size in bytes. */
-    long write(FileChannel into, long at, SegmentInfo info, SegmentIndexes older) throws IOException;
+    /** Writes the index and returns its size in bytes. */
+    long write(RowFileWriter.Target target, SegmentInfo info, SegmentIndexes older) throws IOException;
 }

@@ -1,6 +1,7 @@
 package io.braid.log.inspect;
 
 import io.braid.log.files.LogFiles;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
@@ -29,8 +30,8 @@ final class CompactedEnds {
                 private int row;
 
                 @Override
-                public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
-                    row = ends.findOrAdd(idMsb, idLsb, partition);
+                public void onPartition(PartitionKey key, int previousSegment) {
+                    row = ends.findOrAdd(key.idMsb(), key.idLsb(), key.partition());
                 }
 
                 @Override
@@ -52,24 +53,11 @@ final class CompactedEnds {
         });
     }
 
-    /**
-     * Returns the offset below which a partition's batches outside compacted segments are dead, or 0 if it has no
-     * compacted batches.
-     */
-    long endOffset(long idMsb, long idLsb, int partition) {
-        return endAfter(-1, idMsb, idLsb, partition);
-    }
-
-    /** Returns whether a batch in a run is still current, meaning that no newer run has superseded it. */
-    boolean isCurrent(int run, long idMsb, long idLsb, int partition, long lastOffset) {
-        return lastOffset >= endAfter(run, idMsb, idLsb, partition);
-    }
-
-    /** Returns the highest end offset of the partition in the runs after the given one. */
-    private long endAfter(int run, long idMsb, long idLsb, int partition) {
+    /** Returns the offset below which the runs after {@code run} supersede a partition's batches. Pass -1 for all runs. */
+    long endAfter(int run, PartitionKey key) {
         long end = 0;
         for (Map.Entry<Integer, PartitionTable> one : runs.entrySet()) {
-            int row = one.getKey() > run ? one.getValue().find(idMsb, idLsb, partition) : -1;
+            int row = one.getKey() > run ? one.getValue().find(key.idMsb(), key.idLsb(), key.partition()) : -1;
             end = row < 0 ? end : Math.max(end, one.getValue().nextOffset(row));
         }
         return end;

@@ -4,6 +4,7 @@ import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.recovery.ControlReplay;
 import io.braid.log.recovery.SortedReplay;
@@ -26,6 +27,8 @@ import java.util.Optional;
 final class LogStarts {
     private final TableSnapshot partitions;
     private PartitionState last;
+
+    private PartitionKey lastKey;
 
     private LogStarts(TableSnapshot partitions) {
         this.partitions = partitions;
@@ -55,8 +58,7 @@ final class LogStarts {
             throws IOException {
         try (RangeReader reader = store.open(segment.path())) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
-                    || scanner.search(EntryScanner.ANY_LSN)) {
+            while (scanner.nextValid()) {
                 ByteBuffer buffer = scanner.buffer();
                 int at = scanner.header();
                 if (EntryHeader.lsn(buffer, at) < fromLsn) {
@@ -77,10 +79,11 @@ final class LogStarts {
     }
 
     /** Returns a partition's state, or null if its topic is deleted. Repeating the last lookup is cheap. */
-    PartitionState of(long idMsb, long idLsb, int partition) {
-        if (last == null || last.partition() != partition || last.idMsb() != idMsb || last.idLsb() != idLsb) {
+    PartitionState of(PartitionKey key) {
+        if (last == null || !key.equals(lastKey)) {
             try {
-                last = partitions.find(idMsb, idLsb, partition);
+                last = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+                lastKey = key;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -88,13 +91,8 @@ final class LogStarts {
         return last;
     }
 
-    /** Returns whether the partition still exists. Once its topic is deleted, its remaining batches are dead. */
-    boolean has(long idMsb, long idLsb, int partition) {
-        return of(idMsb, idLsb, partition) != null;
-    }
-
-    boolean isLive(long idMsb, long idLsb, int partition, long lastOffset) {
-        PartitionState state = of(idMsb, idLsb, partition);
+    boolean isLive(PartitionKey key, long lastOffset) {
+        PartitionState state = of(key);
         return state != null && lastOffset >= state.logStartOffset();
     }
 }

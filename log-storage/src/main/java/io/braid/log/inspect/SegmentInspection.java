@@ -9,6 +9,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
 import io.braid.log.files.LogFiles;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.recovery.HeldBatches;
 import io.braid.log.sorted.IndexFile;
@@ -24,7 +25,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.zip.CRC32C;
-import org.apache.kafka.common.Uuid;
 
 /** Reads a log's segments and their indexes in order for {@link LogInspection}. Used by one thread; blocks. */
 final class SegmentInspection {
@@ -79,25 +79,13 @@ final class SegmentInspection {
     /** Reports a missing segment file, unless its index shows that it was dead and therefore being deleted. */
     void inspectLost(LogFiles.Sealed lost) throws IOException {
         try (SegmentIndex index = SegmentIndex.open(store, LogFiles.index(lost.path()), () -> {})) {
-            if (!holdsLive(index)) {
-                return;
+            if (index.anyMatch(entry -> isLive(-1, entry.key(), entry.lastOffset()))) {
+                visitor.onProblem(new LogProblem(
+                        lost.path(), 0, "missing; it held " + HeldBatches.describe(index, 0, Long.MAX_VALUE)));
             }
-            visitor.onProblem(new LogProblem(
-                    lost.path(), 0, "missing; it held " + HeldBatches.describe(index, 0, Long.MAX_VALUE)));
         } catch (IOException e) {
             visitor.onProblem(new LogProblem(lost.path(), 0, "missing, and its index cannot be read"));
         }
-    }
-
-    private boolean holdsLive(SegmentIndex index) throws IOException {
-        boolean[] live = {false};
-        index.forEach(entry -> {
-            long end = compacted.endOffset(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
-            live[0] = entry.lastOffset() >= end
-                    && starts.isLive(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition(), entry.lastOffset());
-            return !live[0];
-        });
-        return live[0];
     }
 
     private void problem(SegmentTally tally, Path file, long position, String description) {
@@ -145,34 +133,31 @@ final class SegmentInspection {
     private void entry(SegmentPath segment, SegmentTally tally, EntryScanner scanner) {
         ByteBuffer buffer = scanner.buffer();
         int header = scanner.header();
-        EntryType type = EntryHeader.type(buffer, header);
+
         long lsn = EntryHeader.lsn(buffer, header);
         lsn(segment, tally, lsn, EntryHeader.nextLsn(buffer, header), scanner.entryPosition());
         Optional<ByteBuffer> batch = Optional.empty();
-        if (type == EntryType.BATCH) {
+        if (EntryHeader.isBatch(buffer, header)) {
             int at = scanner.payload();
             batch = Optional.of(buffer.slice(at, BatchHeader.sizeInBytes(buffer, at)));
-            batch(
-                    segment,
-                    tally,
-                    lsn,
-                    EntryHeader.topicIdMsb(buffer, header),
-                    EntryHeader.topicIdLsb(buffer, header),
-                    EntryHeader.partition(buffer, header),
-                    batch.get(),
-                    scanner.entryPosition() + (at - header));
+            batch(segment, tally, lsn, EntryHeader.key(buffer, header), batch.get(), scanner.payloadPosition());
         }
-        visitor.onEntry(new InspectedEntry(
+        visitor.onEntry(describe(segment, scanner.entryPosition(), buffer, header, batch));
+    }
+
+    private static InspectedEntry describe(
+            SegmentPath segment, long position, ByteBuffer buffer, int header, Optional<ByteBuffer> batch) {
+        return new InspectedEntry(
                 segment.path(),
-                scanner.entryPosition(),
-                lsn,
-                type.displayName(),
+                position,
+                EntryHeader.lsn(buffer, header),
+                EntryHeader.type(buffer, header).displayName(),
                 EntryHeader.leaderEpoch(buffer, header),
-                new Uuid(EntryHeader.topicIdMsb(buffer, header), EntryHeader.topicIdLsb(buffer, header)),
+                EntryHeader.key(buffer, header).topicId(),
                 EntryHeader.partition(buffer, header),
                 EntryHeader.baseOffset(buffer, header),
                 batch,
-                EntryHeader.isCopiedBatch(buffer, header)));
+                EntryHeader.isCopiedBatch(buffer, header));
     }
 
     /** Checks that an LSN follows the previous one. */
@@ -185,34 +170,25 @@ final class SegmentInspection {
         tally.onEntry(lsn, following);
     }
 
-    private boolean isLive(SegmentPath segment, long idMsb, long idLsb, int partition, long lastOffset) {
-        boolean counts = segment.is(COMPACTED)
-                ? compacted.isCurrent(segment.run(), idMsb, idLsb, partition, lastOffset)
-                : lastOffset >= compacted.endOffset(idMsb, idLsb, partition);
-        return counts && starts.isLive(idMsb, idLsb, partition, lastOffset);
+    /** Returns whether retention keeps a batch and no run after {@code run} supersedes it. Pass -1 for a batch outside runs. */
+    private boolean isLive(int run, PartitionKey key, long lastOffset) {
+        return lastOffset >= compacted.endAfter(run, key) && starts.isLive(key, lastOffset);
     }
 
     private void batch(
-            SegmentPath segment,
-            SegmentTally tally,
-            long lsn,
-            long idMsb,
-            long idLsb,
-            int partition,
-            ByteBuffer batch,
-            long position) {
+            SegmentPath segment, SegmentTally tally, long lsn, PartitionKey key, ByteBuffer batch, long position) {
         long lastOffset = BatchHeader.lastOffset(batch, 0);
-        tally.onBatch(idMsb, idLsb, partition, batch, position, isLive(segment, idMsb, idLsb, partition, lastOffset));
+        tally.onBatch(key, batch, position, isLive(segment.is(COMPACTED) ? segment.run() : -1, key, lastOffset));
         if (checkpoint.isPresent()
                 && !segment.is(COMPACTED)
                 && lsn < checkpoint.get().at().lsn()) {
-            PartitionState state = starts.of(idMsb, idLsb, partition);
+            PartitionState state = starts.of(key);
             if (state != null && state.nextOffset() <= lastOffset) {
                 problem(
                         tally,
                         segment.path(),
                         position,
-                        "offset " + lastOffset + " of " + HeldBatches.partition(idMsb, idLsb, partition)
+                        "offset " + lastOffset + " of " + HeldBatches.partition(key)
                                 + " is beyond the checkpoint's log end offset " + state.nextOffset());
             }
         }
@@ -227,16 +203,12 @@ final class SegmentInspection {
             }
         }
         SortedFile.forEach(store, segment.path(), logTag, new SortedFile.Visitor() {
-            private long idMsb;
-            private long idLsb;
-            private int partition;
+            private PartitionKey key;
             private long copiedEnd;
 
             @Override
-            public void onPartition(long msb, long lsb, int number, int previousSegment) {
-                idMsb = msb;
-                idLsb = lsb;
-                partition = number;
+            public void onPartition(PartitionKey partition, int previousSegment) {
+                key = partition;
                 copiedEnd = 0;
             }
 
@@ -249,15 +221,15 @@ final class SegmentInspection {
             public void onBatch(long lsn, ByteBuffer batch, long position) {
                 ByteBuffer bytes = batch.slice(0, BatchHeader.sizeInBytes(batch, 0));
                 tally.onBatchEntry(lsn);
-                SegmentInspection.this.batch(segment, tally, lsn, idMsb, idLsb, partition, bytes, position);
+                SegmentInspection.this.batch(segment, tally, lsn, key, bytes, position);
                 visitor.onEntry(new InspectedEntry(
                         segment.path(),
                         position,
                         lsn,
                         EntryType.BATCH.displayName(),
                         BatchHeader.leaderEpoch(bytes, 0),
-                        new Uuid(idMsb, idLsb),
-                        partition,
+                        key.topicId(),
+                        key.partition(),
                         BatchHeader.baseOffset(bytes, 0),
                         Optional.of(bytes),
                         BatchHeader.baseOffset(bytes, 0) < copiedEnd));
@@ -271,17 +243,7 @@ final class SegmentInspection {
                     return;
                 }
                 tally.onEntry(lsn, lsn + 1);
-                visitor.onEntry(new InspectedEntry(
-                        segment.path(),
-                        0,
-                        lsn,
-                        EntryHeader.type(entry, 0).displayName(),
-                        EntryHeader.leaderEpoch(entry, 0),
-                        new Uuid(EntryHeader.topicIdMsb(entry, 0), EntryHeader.topicIdLsb(entry, 0)),
-                        EntryHeader.partition(entry, 0),
-                        EntryHeader.baseOffset(entry, 0),
-                        Optional.empty(),
-                        false));
+                visitor.onEntry(describe(segment, 0, entry, 0, Optional.empty()));
             }
 
             @Override

@@ -1,6 +1,7 @@
 package io.braid.log.inspect;
 
-import io.braid.log.index.BatchLocation;
+import io.braid.log.index.BatchRow;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
@@ -34,17 +35,7 @@ final class SegmentTally {
         SegmentTally tally = new SegmentTally(starts);
         index.forEach(entry -> {
             for (int row = entry.firstRow(); row < entry.firstRow() + entry.batches(); row++) {
-                BatchLocation batch = index.batch(row);
-                tally.add(
-                        entry.topicIdMsb(),
-                        entry.topicIdLsb(),
-                        entry.partition(),
-                        batch.baseOffset(),
-                        batch.lastOffset(),
-                        batch.position(),
-                        batch.sizeBytes(),
-                        batch.leaderEpoch(),
-                        batch.maxTimestamp());
+                tally.add(entry.key(), index.row(row));
             }
             return true;
         });
@@ -66,40 +57,32 @@ final class SegmentTally {
         endLsn = Math.max(endLsn, nextLsn);
     }
 
-    void onBatch(long idMsb, long idLsb, int partition, ByteBuffer batch, long position, boolean live) {
+    void onBatch(PartitionKey key, ByteBuffer batch, long position, boolean live) {
         int size = BatchHeader.sizeInBytes(batch, 0);
-        partitions.findOrAdd(idMsb, idLsb, partition);
+        partitions.findOrAdd(key.idMsb(), key.idLsb(), key.partition());
         records += BatchHeader.count(batch, 0);
         liveBytes += live ? size : 0;
         deadBytes += live ? 0 : size;
-        add(
-                idMsb,
-                idLsb,
-                partition,
-                BatchHeader.baseOffset(batch, 0),
-                BatchHeader.lastOffset(batch, 0),
-                position,
-                size,
-                BatchHeader.leaderEpoch(batch, 0),
-                BatchHeader.newestTimestamp(batch, 0));
+        add(key, BatchRow.of(batch, 0, position, size, -1));
     }
 
-    private void add(long idMsb, long idLsb, int partition, long... fields) {
+    private void add(PartitionKey key, BatchRow batch) {
         batches++;
-        if (!starts.has(idMsb, idLsb, partition)) {
+        if (starts.of(key) == null) { // The topic was deleted.
             return;
         }
-        long hash = mix(mix(mix(0, idMsb), idLsb), partition);
-        for (long field : fields) {
-            hash = mix(hash, field);
-        }
-        digest += hash;
+        long hash = mix(0, key.idMsb(), key.idLsb(), key.partition(), batch.baseOffset(), batch.lastOffsetDelta());
+        digest += mix(hash, batch.position(), batch.sizeBytes(), batch.leaderEpoch(), batch.maxTimestamp());
         indexable++;
     }
 
-    private static long mix(long hash, long field) {
-        long mixed = (hash ^ field) * 0x9E3779B97F4A7C15L;
-        return mixed ^ (mixed >>> 29);
+    private static long mix(long seed, long... fields) {
+        long hash = seed;
+        for (long field : fields) {
+            long mixed = (hash ^ field) * 0x9E3779B97F4A7C15L;
+            hash = mixed ^ (mixed >>> 29);
+        }
+        return hash;
     }
 
     long endLsn() {

@@ -60,7 +60,7 @@ final class AdjacentSegments implements MergeInput {
 
     @Override
     public PartitionKey key() {
-        return new PartitionKey(first.topicIdMsb(), first.topicIdLsb(), first.partition());
+        return first.key();
     }
 
     /**

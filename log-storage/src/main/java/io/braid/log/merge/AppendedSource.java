@@ -91,7 +91,7 @@ final class AppendedSource implements MergeSource {
                 positions = Arrays.copyOf(positions, 2 * batches);
                 lsns = Arrays.copyOf(lsns, 2 * batches);
             }
-            positions[batches] = (int) (scanner.entryPosition() + scanner.payload() - header);
+            positions[batches] = (int) (scanner.payloadPosition());
             lsns[batches] = EntryHeader.lsn(buffer, header);
             batches++;
         } else {

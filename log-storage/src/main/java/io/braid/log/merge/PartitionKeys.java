@@ -89,7 +89,7 @@ final class PartitionKeys {
                     entry = directory.nextTopic().orElse(null);
                 }
                 if (entry != null) {
-                    key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                    key = entry.key();
                 }
                 return entry != null;
             } catch (ClosedChannelException e) {

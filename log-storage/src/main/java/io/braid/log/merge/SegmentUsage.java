@@ -3,7 +3,6 @@ package io.braid.log.merge;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.segment.CompactedCursor;
@@ -198,8 +197,7 @@ final class SegmentUsage {
         if (state == null || entry.lastOffset() < state.logStartOffset()) {
             return 0;
         }
-        long compactedEnd = compacted.supersededBelow(
-                segment, new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition()));
+        long compactedEnd = compacted.supersededBelow(segment, entry.key());
         if (entry.lastOffset() < compactedEnd) {
             return 0;
         }

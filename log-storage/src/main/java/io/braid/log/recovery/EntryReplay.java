@@ -124,12 +124,12 @@ final class EntryReplay {
                     missingFrom = sealed && step == EntryScanner.Step.END ? null : new Missing(segment, at);
                     return !sealed && !evidence.covers(LogPosition.of(segment.ordinal() + 1, 0) - 1);
                 }
-                long lsn = EntryHeader.lsn(scanner.buffer(), scanner.header());
+                long lsn = scanner.lsn();
                 report.lost(nextLsn, lsn, segment.file().path(), at, "no valid entry" + held(segment, at, scanner));
                 nextLsn = lsn;
                 missingFrom = null;
             }
-            reportMissing(EntryHeader.lsn(scanner.buffer(), scanner.header()));
+            reportMissing(scanner.lsn());
             apply(segment, scanner);
         }
     }
@@ -203,14 +203,14 @@ final class EntryReplay {
                 tables.onCopiedBatch(
                         row, buffer, batch, EntryHeader.copyNote(buffer, header), TransactionTable.SETTLED);
             } else if (toTables) {
-                reportOffsetsLost(row, lsn, segment, BatchHeader.baseOffset(buffer, batch), scanner.entryPosition());
+                reportOffsetsLost(row, segment, scanner);
                 tables.onBatch(row, buffer, batch);
                 if (StreamChange.isFlagged(buffer, batch)) {
                     context.onCopies();
                 }
             }
             if (!segment.isSealed() && row >= 0) {
-                long position = scanner.entryPosition() + (batch - header);
+                long position = scanner.payloadPosition();
                 segment.rows().add(tables.partitions, row, buffer, batch, position);
             } else if (!segment.isSealed()) {
                 segment.rows().skip(BatchHeader.sizeInBytes(buffer, batch));
@@ -224,15 +224,13 @@ final class EntryReplay {
     }
 
     /** After a loss of entries, reports the missing offsets that the next batch of a partition reveals. */
-    private void reportOffsetsLost(int row, long lsn, Segment segment, long baseOffset, long position) {
+    private void reportOffsetsLost(int row, Segment segment, EntryScanner scanner) {
+        long baseOffset = BatchHeader.baseOffset(scanner.buffer(), scanner.payload());
         long expected = tables.partitions.nextOffset(row);
         if (report.lost().isPresent() && baseOffset > expected && offsetReports++ < MAX_OFFSET_REPORTS) {
-            String partition = HeldBatches.partition(
-                    tables.partitions.topicIdMsb(row),
-                    tables.partitions.topicIdLsb(row),
-                    tables.partitions.partition(row));
+            String partition = HeldBatches.partition(EntryHeader.key(scanner.buffer(), scanner.header()));
             String reason = partition + " offsets " + expected + ".." + (baseOffset - 1) + " were lost";
-            report.corruption(lsn, lsn, segment.file().path(), position, reason);
+            report.corruption(scanner.lsn(), scanner.lsn(), segment.file().path(), scanner.entryPosition(), reason);
         }
     }
 }

@@ -44,7 +44,7 @@ final class FlushEvidence {
     private void readEntries(Path file) throws IOException {
         try (RangeReader reader = files.open(file)) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            while (scanner.next(-1) == EntryScanner.Step.ENTRY || scanner.search(-1)) {
+            while (scanner.nextValid()) {
                 forced = Math.max(forced, EntryHeader.forced(scanner.buffer(), scanner.header()));
             }
         }

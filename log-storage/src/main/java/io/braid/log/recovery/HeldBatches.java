@@ -2,10 +2,10 @@ package io.braid.log.recovery;
 
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import java.io.IOException;
 import java.util.StringJoiner;
-import org.apache.kafka.common.Uuid;
 
 /** Describes the batches in a corrupt range of a segment, based on its index. Stateless; blocks. */
 public final class HeldBatches {
@@ -21,15 +21,15 @@ public final class HeldBatches {
         index.forEach(entry -> {
             String offsets = offsets(index, entry, fromPosition, toPosition);
             if (!offsets.isEmpty() && found[0]++ < NAMED) {
-                named.add(partition(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition()) + " offsets " + offsets);
+                named.add(partition(entry.key()) + " offsets " + offsets);
             }
             return true;
         });
         return found[0] <= NAMED ? named.toString() : named + " and " + (found[0] - NAMED) + " more partitions";
     }
 
-    public static String partition(long idMsb, long idLsb, int partition) {
-        return new Uuid(idMsb, idLsb) + "-" + partition;
+    public static String partition(PartitionKey key) {
+        return key.topicId() + "-" + key.partition();
     }
 
     /** Formats inclusive offset ranges, such as {@code 4..9 12..12}. */

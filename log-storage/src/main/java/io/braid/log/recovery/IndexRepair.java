@@ -6,6 +6,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.EntryType;
 import io.braid.log.files.LogFiles;
+import io.braid.log.index.BatchRow;
 import io.braid.log.index.CorruptIndexException;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
@@ -81,13 +82,8 @@ public final class IndexRepair {
             int logTag,
             CorruptionListener corruption)
             throws IOException {
-        int[] previous = {-1};
-        Rebuild rebuild = new Rebuild(
-                SortedIndexBuilder.of(
-                        info.firstSegment(), (msb, lsb, id) -> previous[0], SortedFile.isPacked(store, file, logTag)),
-                previous,
-                corruption);
-        SortedFile.forEach(store, file, logTag, rebuild);
+        Rebuild rebuild = new Rebuild(corruption);
+        rebuild.read(store, file, info.firstSegment(), logTag, key -> rebuild.previousSegment);
         rebuild.builder.write(LogFiles.index(file), info, older);
     }
 
@@ -107,52 +103,43 @@ public final class IndexRepair {
             CorruptionListener corruption)
             throws IOException {
         int ordinal = info.firstSegment();
-        SortedIndexBuilder builder = SortedIndexBuilder.of(
-                ordinal,
-                (msb, lsb, id) -> set.previous(run, ordinal, new PartitionKey(msb, lsb, id)),
-                SortedFile.isPacked(store, file, logTag));
-        Rebuild rebuild = new Rebuild(builder, new int[1], corruption);
-        SortedFile.forEach(store, file, logTag, rebuild);
+        Rebuild rebuild = new Rebuild(corruption);
+        rebuild.read(store, file, ordinal, logTag, key -> set.previous(run, ordinal, key));
         if (rebuild.batches > 0) {
-            builder.write(LogFiles.index(file), info, set);
+            rebuild.builder.write(LogFiles.index(file), info, set);
         }
         return rebuild.batches > 0;
     }
 
     private static final class Rebuild implements SortedFile.Visitor {
-        private final SortedIndexBuilder builder;
-        private final int[] previous;
+
         private final CorruptionListener corruption;
+        private SortedIndexBuilder builder;
         private PartitionKey key;
+        private int previousSegment = -1;
         private int batches;
 
-        /** @param previous receives the previous segment of the current partition */
-        Rebuild(SortedIndexBuilder builder, int[] previous, CorruptionListener corruption) {
-            this.builder = builder;
-            this.previous = previous;
+        Rebuild(CorruptionListener corruption) {
             this.corruption = corruption;
         }
 
+        /** Adds the file's batches to a new builder, in the format that the file has. */
+        void read(SegmentStore store, Path file, int ordinal, int logTag, SegmentIndexBuilder.PreviousSegment previous)
+                throws IOException {
+            builder = SortedIndexBuilder.of(ordinal, previous, SortedFile.isPacked(store, file, logTag));
+            SortedFile.forEach(store, file, logTag, this);
+        }
+
         @Override
-        public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
-            key = new PartitionKey(idMsb, idLsb, partition);
-            previous[0] = previousSegment;
+        public void onPartition(PartitionKey partition, int previous) {
+            key = partition;
+            previousSegment = previous;
         }
 
         @Override
         public void onBatch(long lsn, ByteBuffer batch, long position) throws IOException {
             batches++;
-            builder.add(
-                    key.idMsb(),
-                    key.idLsb(),
-                    key.partition(),
-                    BatchHeader.baseOffset(batch, 0),
-                    BatchHeader.lastOffsetDelta(batch, 0),
-                    position,
-                    BatchHeader.sizeInBytes(batch, 0),
-                    BatchHeader.leaderEpoch(batch, 0),
-                    BatchHeader.newestTimestamp(batch, 0),
-                    lsn);
+            builder.add(key, BatchRow.of(batch, 0, position, BatchHeader.sizeInBytes(batch, 0), lsn));
         }
 
         @Override
@@ -208,9 +195,9 @@ public final class IndexRepair {
         int oldest = before.isEmpty() ? segment : before.get(0).ordinal();
         SegmentIndexBuilder.PreviousSegment own = SegmentIndexBuilder.searching(older, oldest, segment);
         ArchivedSegments archived = older.list().archived();
-        return new SegmentIndexBuilder(segment, (idMsb, idLsb, partition) -> {
-            int found = own.of(idMsb, idLsb, partition);
-            return found >= 0 ? found : archived.linkTo(new PartitionKey(idMsb, idLsb, partition));
+        return new SegmentIndexBuilder(segment, key -> {
+            int found = own.of(key);
+            return found >= 0 ? found : archived.linkTo(key);
         });
     }
 
@@ -223,9 +210,8 @@ public final class IndexRepair {
         long endPosition = 0;
         try (RangeReader reader = store.open(segment)) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
-                    || scanner.search(EntryScanner.ANY_LSN)) {
-                long lsn = EntryHeader.lsn(scanner.buffer(), scanner.header());
+            while (scanner.nextValid()) {
+                long lsn = scanner.lsn();
                 EntryType type = EntryHeader.type(scanner.buffer(), scanner.header());
                 endPosition = scanner.endPosition();
                 endLsn = EntryHeader.nextLsn(scanner.buffer(), scanner.header());
@@ -242,17 +228,8 @@ public final class IndexRepair {
 
     private static void add(SegmentIndexBuilder builder, EntryScanner scanner) throws IOException {
         ByteBuffer buffer = scanner.buffer();
-        int header = scanner.header();
-        int batch = scanner.payload();
-        builder.add(
-                EntryHeader.topicIdMsb(buffer, header),
-                EntryHeader.topicIdLsb(buffer, header),
-                EntryHeader.partition(buffer, header),
-                BatchHeader.baseOffset(buffer, batch),
-                BatchHeader.lastOffsetDelta(buffer, batch),
-                scanner.entryPosition() + (batch - header),
-                BatchHeader.sizeInBytes(buffer, batch),
-                BatchHeader.leaderEpoch(buffer, batch),
-                BatchHeader.newestTimestamp(buffer, batch));
+        int size = BatchHeader.sizeInBytes(buffer, scanner.payload());
+        BatchRow batch = BatchRow.of(buffer, scanner.payload(), scanner.payloadPosition(), size, -1);
+        builder.addWithoutLsn(EntryHeader.key(buffer, scanner.header()), batch);
     }
 }

@@ -4,7 +4,6 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
-import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.LostEntries;
@@ -501,9 +500,8 @@ public final class LogRecovery {
     private long firstLsn(Path path) throws IOException {
         try (RangeReader reader = files.open(path)) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            boolean found = scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
-                    || scanner.search(EntryScanner.ANY_LSN);
-            return found ? EntryHeader.lsn(scanner.buffer(), scanner.header()) : EntryReplay.ANY_LSN;
+            boolean found = scanner.nextValid();
+            return found ? scanner.lsn() : EntryReplay.ANY_LSN;
         }
     }
 }

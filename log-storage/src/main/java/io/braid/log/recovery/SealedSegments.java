@@ -182,7 +182,7 @@ final class SealedSegments {
         }
         EntryScanner scanner = new EntryScanner(segment.file().reader(), logTag);
         long end = segment.firstLsn();
-        while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY || scanner.search(EntryScanner.ANY_LSN)) {
+        while (scanner.nextValid()) {
             end = EntryHeader.nextLsn(scanner.buffer(), scanner.header());
         }
         return end;

@@ -107,8 +107,8 @@ public final class SortedReplay {
         }
 
         @Override
-        public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
-            start(tables.partitions.findOrAdd(idMsb, idLsb, partition));
+        public void onPartition(PartitionKey key, int previousSegment) {
+            start(tables.partitions.findOrAdd(key.idMsb(), key.idLsb(), key.partition()));
         }
 
         @Override
@@ -151,11 +151,11 @@ public final class SortedReplay {
             int tag = member.segment().isArchived() ? CatalogEntry.SHARED : logTag;
             SortedFile.forEach(file.store(), file.path(), tag, new PartitionReplay() {
                 @Override
-                public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
+                public void onPartition(PartitionKey key, int previousSegment) {
                     start(
                             knownOnly
-                                    ? tables.partitions.find(idMsb, idLsb, partition)
-                                    : tables.partitions.findOrAdd(idMsb, idLsb, partition));
+                                    ? tables.partitions.find(key.idMsb(), key.idLsb(), key.partition())
+                                    : tables.partitions.findOrAdd(key.idMsb(), key.idLsb(), key.partition()));
                 }
 
                 @Override

@@ -78,7 +78,7 @@ final class UnfinishedTruncations {
             EntryScanner scanner = new EntryScanner(reader, logTag);
             boolean truncation = scanner.next(ANY_LSN) == EntryScanner.Step.ENTRY
                     && EntryHeader.isTruncation(scanner.buffer(), scanner.header());
-            return truncation ? EntryHeader.lsn(scanner.buffer(), scanner.header()) : ANY_LSN;
+            return truncation ? scanner.lsn() : ANY_LSN;
         }
     }
 
@@ -87,8 +87,8 @@ final class UnfinishedTruncations {
         boolean found = false;
         try (RangeReader reader = files.open(file.path())) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            while (!found && (scanner.next(ANY_LSN) == EntryScanner.Step.ENTRY || scanner.search(ANY_LSN))) {
-                found = EntryHeader.lsn(scanner.buffer(), scanner.header()) >= toLsn;
+            while (!found && scanner.nextValid()) {
+                found = scanner.lsn() >= toLsn;
                 keep = found ? keep : scanner.endPosition();
             }
         }

@@ -60,7 +60,7 @@ final class SealedEvents implements PartitionEvents {
             boolean bySize = unchecked && retention.endsBySize();
             boolean byTime = window.includes(ages.oldestMs(), ages.newestMs(), retention);
             if ((byTime && hasExpiredBatch(entry, retention)) || bySize) {
-                return new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                return entry.key();
             }
             entry = (byTime ? walk.next() : walk.nextTopic()).orElse(null);
         }

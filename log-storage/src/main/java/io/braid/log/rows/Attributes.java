@@ -14,7 +14,6 @@ public final class Attributes {
     public static final int SECTION = 1;
 
     private static final int ROW_BYTES = 16;
-    private static final int VALUE = 8;
 
     private final Map<Integer, Long> values;
 
@@ -37,11 +36,11 @@ public final class Attributes {
     public static Attributes read(RowFile file) throws IOException {
         Section section = file.requiredSection(SECTION, ROW_BYTES);
         Map<Integer, Long> values = new TreeMap<>();
-        RowCursor cursor = new RowCursor();
-        for (int row = 0; row < section.rows(); row++) {
-            cursor.seek(file, section, row);
-            values.put(cursor.getInt(0), cursor.getLong(VALUE));
-        }
+        file.forEachRow(section, row -> {
+            int tag = row.getInt();
+            row.getInt(); // reserved
+            values.put(tag, row.getLong());
+        });
         return new Attributes(values);
     }
 

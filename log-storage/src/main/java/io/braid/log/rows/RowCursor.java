@@ -23,13 +23,10 @@ public final class RowCursor {
     /** A direct-mapped cache, whose pages are allocated on first use. */
     private final Page[] pages;
 
-    private ByteBuffer page;
-
     /** The time of the thread's current {@link #tracked} lookup, or UNTRACKED. */
     private int trackedSecond = UNTRACKED;
 
     private boolean mayBlock = true;
-    private int rowStart;
 
     private static final class Page {
         final ByteBuffer bytes = ByteBuffer.allocate(RowFileFormat.PAGE_BYTES);
@@ -80,14 +77,16 @@ public final class RowCursor {
         }
     }
 
-    /** Moves to a zero-based row of a section. Reads and verifies its page unless it is cached. */
-    public void seek(RowFile file, Section section, long row) throws IOException {
+    /**
+     * Returns a buffer that is positioned at a zero-based row of a section, and is valid until this cursor moves again.
+     * Reads and verifies the row's page unless it is cached.
+     */
+    public ByteBuffer row(RowFile file, Section section, long row) throws IOException {
         if (row < 0 || row >= section.rows()) {
             throw file.corrupt("has no row " + row + " in section type " + section.type());
         }
         int perPage = section.rowsPerPage();
-        page = load(file, section.firstPage() + (int) row / perPage);
-        rowStart = (int) row % perPage * section.rowBytes();
+        return load(file, section.firstPage() + (int) row / perPage).position((int) row % perPage * section.rowBytes());
     }
 
     /** Returns a zero-based page of a section. The bytes are valid until this cursor moves again. */
@@ -116,21 +115,5 @@ public final class RowCursor {
             }
         }
         return cached.bytes;
-    }
-
-    public long getLong(int field) {
-        return page.getLong(rowStart + field);
-    }
-
-    public int getInt(int field) {
-        return page.getInt(rowStart + field);
-    }
-
-    public short getShort(int field) {
-        return page.getShort(rowStart + field);
-    }
-
-    public byte getByte(int field) {
-        return page.get(rowStart + field);
     }
 }

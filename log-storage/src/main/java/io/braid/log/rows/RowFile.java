@@ -3,7 +3,6 @@ package io.braid.log.rows;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.ReopeningReader;
 import io.braid.log.disk.SegmentStore;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -100,39 +99,42 @@ public final class RowFile implements AutoCloseable {
         long first = Math.min(fileBytes, OPENING_PAGES * RowFileFormat.PAGE_BYTES);
         ByteBuffer header = ByteBuffer.allocate((int) Math.max(first, RowFileFormat.PAGE_BYTES));
         readFully(0, header);
-        if (header.getLong(RowFileFormat.MAGIC) != magic) {
+        if (header.rewind().getLong() != magic) {
             throw corrupt("has the wrong magic number");
         }
-        short version = header.getShort(RowFileFormat.FORMAT_VERSION);
+        short version = header.getShort();
         if (version != RowFileFormat.VERSION) {
             throw corrupt(
                     "has format version " + version + ", but only version " + RowFileFormat.VERSION + " is supported");
         }
-        stamp = header.getLong(RowFileFormat.STAMP);
+        header.getShort(); // the size of the header, which the number of sections implies
+        int pageBytes = header.getInt();
+        int count = header.getInt();
+        header.getInt(); // reserved
+        stamp = header.getLong();
         checkCrc(0, header, new PageCrc());
-        int count = header.getInt(RowFileFormat.SECTIONS);
-        if (header.getInt(RowFileFormat.PAGE_SIZE) != RowFileFormat.PAGE_BYTES
-                || count < 0
-                || count > RowFileFormat.MAX_SECTIONS) {
+
+        if (pageBytes != RowFileFormat.PAGE_BYTES || count < 0 || count > RowFileFormat.MAX_SECTIONS) {
             throw corrupt("has an unknown page size or too many sections");
         }
         long pages = 1;
         for (int i = 0; i < count; i++) {
-            pages += readDescriptor(
-                    header, RowFileFormat.FIRST_DESCRIPTOR + i * RowFileFormat.DESCRIPTOR_BYTES, pages, known);
+            pages += readDescriptor(header, pages, known);
         }
         if (fileBytes != pages * RowFileFormat.PAGE_BYTES) {
             throw corrupt("has " + fileBytes + " bytes instead of " + pages * RowFileFormat.PAGE_BYTES);
         }
     }
 
-    private long readDescriptor(ByteBuffer header, int at, long expectedPage, Set<Integer> known) throws IOException {
-        int type = Short.toUnsignedInt(header.getShort(at + RowFileFormat.TYPE));
-        int rowBytes = Short.toUnsignedInt(header.getShort(at + RowFileFormat.ROW_BYTES));
-        boolean required = (header.getShort(at + RowFileFormat.FLAGS) & 1) != 0;
-        int firstPage = header.getInt(at + RowFileFormat.FIRST_PAGE);
-        int pages = header.getInt(at + RowFileFormat.PAGES);
-        long rows = header.getLong(at + RowFileFormat.ROWS);
+    private long readDescriptor(ByteBuffer header, long expectedPage, Set<Integer> known) throws IOException {
+        int type = Short.toUnsignedInt(header.getShort());
+        int rowBytes = Short.toUnsignedInt(header.getShort());
+        boolean required = (header.getShort() & 1) != 0;
+        header.getShort(); // reserved
+        int firstPage = header.getInt();
+        int pages = header.getInt();
+        long rows = header.getLong();
+        header.getLong(); // reserved
         if (rowBytes < 1
                 || rowBytes > RowFileFormat.PAYLOAD_BYTES
                 || rows < 0
@@ -164,6 +166,26 @@ public final class RowFile implements AutoCloseable {
             throw corrupt("has no section of type " + type);
         }
         return section;
+    }
+
+    /** Receives a buffer that is positioned at a row, and is valid only during the call. */
+    public interface RowVisitor {
+        void visit(ByteBuffer row) throws IOException;
+    }
+
+    /** Visits the rows of a section in order. An absent section has none. */
+    public void forEachRow(int type, int minRowBytes, RowVisitor visitor) throws IOException {
+        Optional<Section> section = section(type, minRowBytes);
+        if (section.isPresent()) {
+            forEachRow(section.get(), visitor);
+        }
+    }
+
+    public void forEachRow(Section section, RowVisitor visitor) throws IOException {
+        RowCursor cursor = new RowCursor();
+        for (int row = 0; row < section.rows(); row++) {
+            visitor.visit(cursor.row(this, section, row));
+        }
     }
 
     /** Returns a nonzero number that identifies a page of this instance. */
@@ -213,19 +235,13 @@ public final class RowFile implements AutoCloseable {
     private void readFully(long position, ByteBuffer into) throws IOException {
         into.clear();
         if (!reader.read(into, start + position)) {
-            throw corrupt("ends within a page", new EOFException());
+            throw corrupt("ends within a page");
         }
     }
 
     /** Returns the exception that reports this file as corrupt. */
     public IOException corrupt(String reason) {
         return corrupt.apply(path + " " + reason);
-    }
-
-    private IOException corrupt(String reason, Throwable cause) {
-        IOException exception = corrupt(reason);
-        exception.addSuppressed(cause);
-        return exception;
     }
 
     public long fileBytes() {

@@ -41,21 +41,9 @@ final class RowFileFormat {
     static final int PAYLOAD_BYTES = PAGE_BYTES - CRC_BYTES;
     static final short VERSION = 1;
 
-    static final int MAGIC = 0;
-    static final int FORMAT_VERSION = 8;
-    static final int HEADER_BYTES = 10;
-    static final int PAGE_SIZE = 12;
-    static final int SECTIONS = 16;
-    static final int STAMP = 24;
     static final int FIRST_DESCRIPTOR = 32;
 
     static final int DESCRIPTOR_BYTES = 32;
-    static final int TYPE = 0;
-    static final int ROW_BYTES = 2;
-    static final int FLAGS = 4;
-    static final int FIRST_PAGE = 8;
-    static final int PAGES = 12;
-    static final int ROWS = 16;
 
     static final int MAX_SECTIONS = (PAYLOAD_BYTES - FIRST_DESCRIPTOR) / DESCRIPTOR_BYTES;
 

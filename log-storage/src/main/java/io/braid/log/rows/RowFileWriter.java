@@ -7,7 +7,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +37,15 @@ public final class RowFileWriter implements AutoCloseable {
     private long rowInSection;
     private boolean committed;
 
+    /** The destination of a row file whose sections are not known yet. */
+    public interface Target {
+        RowFileWriter open(long magic, long stamp, List<Section> sections) throws IOException;
+
+        static Target of(Path file) {
+            return (magic, stamp, sections) -> new RowFileWriter(file, magic, stamp, sections);
+        }
+    }
+
     /**
      * Creates the temporary file {@code <file>.tmp} and writes the header.
      *
@@ -50,8 +58,7 @@ public final class RowFileWriter implements AutoCloseable {
         this.temporary = file.resolveSibling(file.getFileName() + ".tmp");
         this.stamp = stamp;
         this.sections = place(sections);
-        this.channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        this.channel = DurableFiles.create(temporary);
         writeHeader(magic);
     }
 
@@ -87,21 +94,16 @@ public final class RowFileWriter implements AutoCloseable {
 
     private void writeHeader(long magic) {
         int headerBytes = RowFileFormat.FIRST_DESCRIPTOR + sections.size() * RowFileFormat.DESCRIPTOR_BYTES;
-        buffer.putLong(RowFileFormat.MAGIC, magic);
-        buffer.putShort(RowFileFormat.FORMAT_VERSION, RowFileFormat.VERSION);
-        buffer.putShort(RowFileFormat.HEADER_BYTES, (short) headerBytes);
-        buffer.putInt(RowFileFormat.PAGE_SIZE, RowFileFormat.PAGE_BYTES);
-        buffer.putInt(RowFileFormat.SECTIONS, sections.size());
-        buffer.putLong(RowFileFormat.STAMP, stamp);
-        int at = RowFileFormat.FIRST_DESCRIPTOR;
+        buffer.putLong(magic).putShort(RowFileFormat.VERSION).putShort((short) headerBytes);
+        buffer.putInt(RowFileFormat.PAGE_BYTES)
+                .putInt(sections.size())
+                .putInt(0)
+                .putLong(stamp);
         for (Section described : sections) {
-            buffer.putShort(at + RowFileFormat.TYPE, (short) described.type());
-            buffer.putShort(at + RowFileFormat.ROW_BYTES, (short) described.rowBytes());
-            buffer.putShort(at + RowFileFormat.FLAGS, (short) (described.required() ? 1 : 0));
-            buffer.putInt(at + RowFileFormat.FIRST_PAGE, described.firstPage());
-            buffer.putInt(at + RowFileFormat.PAGES, (int) described.pages());
-            buffer.putLong(at + RowFileFormat.ROWS, described.rows());
-            at += RowFileFormat.DESCRIPTOR_BYTES;
+            buffer.putShort((short) described.type()).putShort((short) described.rowBytes());
+            buffer.putShort((short) (described.required() ? 1 : 0)).putShort((short) 0);
+            buffer.putInt(described.firstPage()).putInt((int) described.pages());
+            buffer.putLong(described.rows()).putLong(0);
         }
     }
 
@@ -152,10 +154,8 @@ public final class RowFileWriter implements AutoCloseable {
     }
 
     private void flush(int bytes) throws IOException {
-        ByteBuffer full = buffer.duplicate().position(0).limit(bytes);
-        while (full.hasRemaining()) {
-            position += channel.write(full, position);
-        }
+        DurableFiles.write(channel, buffer.slice(0, bytes), position);
+        position += bytes;
     }
 
     /**

@@ -26,7 +26,7 @@ public record Section(int type, int rowBytes, boolean required, int firstPage, l
         return RowFileFormat.rowsPerPage(rowBytes);
     }
 
-    long pages() {
+    public long pages() {
         return RowFileFormat.pages(rows, rowBytes);
     }
 

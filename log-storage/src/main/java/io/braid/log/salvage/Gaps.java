@@ -56,7 +56,7 @@ final class Gaps {
     }
 
     private boolean followLink(Segment segment, DirectoryEntry entry) {
-        PartitionKey key = new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+        PartitionKey key = entry.key();
         for (CatalogEntry lost : lostInOrder) {
             if (lost.info().firstSegment() <= entry.previousSegment()
                     && entry.previousSegment() <= lost.info().lastSegment()) {

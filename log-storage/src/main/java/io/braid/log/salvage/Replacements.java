@@ -132,7 +132,7 @@ final class Replacements implements AutoCloseable {
 
     private void copy(SegmentIndex index, DirectoryEntry partition, FileChannel file, BitSet holes, SortedWriter writer)
             throws IOException {
-        PartitionKey key = new PartitionKey(partition.topicIdMsb(), partition.topicIdLsb(), partition.partition());
+        PartitionKey key = partition.key();
         PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
         long liveFrom = liveFrom(state, index.info());
         writer.begin(key, partition.previousSegment(), state == null ? CopyState.NONE : state.copy());

@@ -68,7 +68,7 @@ public final class CompactedCursor {
 
     /** Returns whether some of the entry's batches are still current, not superseded by a newer run. */
     public boolean isCurrent(CompactedSet.Member member, DirectoryEntry entry) throws IOException {
-        for (SegmentSlice slice : slices(new PartitionKey(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition()))) {
+        for (SegmentSlice slice : slices(entry.key())) {
             if (slice.segment() == member.segment()) {
                 return true;
             }

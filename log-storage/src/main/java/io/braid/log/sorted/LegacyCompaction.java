@@ -71,20 +71,14 @@ public final class LegacyCompaction {
             PartitionKey last = null;
             while (next(scanner, visitor)) {
                 ByteBuffer buffer = scanner.buffer();
-                int header = scanner.header();
-                PartitionKey key = new PartitionKey(
-                        EntryHeader.topicIdMsb(buffer, header),
-                        EntryHeader.topicIdLsb(buffer, header),
-                        EntryHeader.partition(buffer, header));
+                PartitionKey key = EntryHeader.key(buffer, scanner.header());
                 if (!key.equals(last)) {
-                    visitor.onPartition(key.idMsb(), key.idLsb(), key.partition(), -1);
+                    visitor.onPartition(key, -1);
                     last = key;
                 }
                 int batch = scanner.payload();
                 visitor.onBatch(
-                        -1,
-                        buffer.slice(batch, BatchHeader.sizeInBytes(buffer, batch)),
-                        scanner.entryPosition() + (batch - header));
+                        -1, buffer.slice(batch, BatchHeader.sizeInBytes(buffer, batch)), scanner.payloadPosition());
             }
         }
     }

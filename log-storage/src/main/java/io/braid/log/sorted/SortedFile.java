@@ -31,7 +31,7 @@ public final class SortedFile implements AutoCloseable {
          *
          * @param previousSegment the ordinal of the partition's previous segment, or -1
          */
-        default void onPartition(long idMsb, long idLsb, int partition, int previousSegment) throws IOException {}
+        default void onPartition(PartitionKey key, int previousSegment) throws IOException {}
 
         /**
          * Follows {@link #onPartition} if the partition's batches below an offset are copies from another cluster.
@@ -193,7 +193,7 @@ public final class SortedFile implements AutoCloseable {
 
     private void batches(long start, SortedFormat.Section section, Visitor visitor) throws IOException {
         ByteBuffer table = table(start, section);
-        visitor.onPartition(section.idMsb(), section.idLsb(), section.partition(), section.previousSegment());
+        visitor.onPartition(section.key(), section.previousSegment());
         long at = start + section.dataAt(version());
         long end = at + section.dataBytes();
         for (int i = 0; i < section.count(); i++) {
@@ -226,8 +226,7 @@ public final class SortedFile implements AutoCloseable {
         long at = start + SortedFormat.HEADER_BYTES;
         for (int i = 0; i < section.count(); i++) {
             if (table.next()) {
-                PartitionKey key = table.key();
-                visitor.onPartition(key.idMsb(), key.idLsb(), key.partition(), table.previousSegment());
+                visitor.onPartition(table.key(), table.previousSegment());
                 if (table.copiedEnd() > 0) {
                     visitor.onCopies(table.copiedEnd(), table.sourceEpoch());
                 }

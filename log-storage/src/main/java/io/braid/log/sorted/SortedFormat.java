@@ -1,5 +1,6 @@
 package io.braid.log.sorted;
 
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
@@ -96,15 +97,7 @@ final class SortedFormat {
 
     /** A decoded section header. */
     record Section(
-            byte type,
-            boolean required,
-            long idMsb,
-            long idLsb,
-            int partition,
-            int count,
-            int rows,
-            long dataBytes,
-            int previousSegment) {
+            byte type, boolean required, PartitionKey key, int count, int rows, long dataBytes, int previousSegment) {
         boolean isKnown() {
             return type >= CONTROLS && type <= GROUP_WITH_COPIES;
         }
@@ -198,9 +191,9 @@ final class SortedFormat {
                 .put(section.type())
                 .put((byte) (section.required() ? REQUIRED : 0))
                 .putShort((short) 0)
-                .putLong(section.idMsb())
-                .putLong(section.idLsb())
-                .putInt(section.partition())
+                .putLong(section.key().idMsb())
+                .putLong(section.key().idLsb())
+                .putInt(section.key().partition())
                 .putInt(section.count())
                 .putInt(section.rows())
                 .putInt(logTag)
@@ -216,9 +209,7 @@ final class SortedFormat {
         Section section = new Section(
                 header.get(at + 4),
                 (header.get(at + 5) & REQUIRED) != 0,
-                header.getLong(at + 8),
-                header.getLong(at + 16),
-                header.getInt(at + 24),
+                new PartitionKey(header.getLong(at + 8), header.getLong(at + 16), header.getInt(at + 24)),
                 header.getInt(at + 28),
                 header.getInt(at + 32),
                 header.getLong(at + 40),

@@ -1,10 +1,11 @@
 package io.braid.log.sorted;
 
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.rows.RowFileWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * Writes a file sequentially through a buffer, and allows placeholders to be filled in later. Owned by one thread;
@@ -20,8 +21,7 @@ final class SortedOutput implements AutoCloseable {
     private long flushed;
 
     SortedOutput(Path file) throws IOException {
-        channel = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+        channel = DurableFiles.create(file);
     }
 
     /** Returns the position of the next byte. */
@@ -65,10 +65,7 @@ final class SortedOutput implements AutoCloseable {
         if (position < flushed) {
             int limit = bytes.limit();
             bytes.limit((int) Math.min(limit, bytes.position() + flushed - position));
-            long at = position;
-            while (bytes.hasRemaining()) {
-                at += channel.write(bytes, at);
-            }
+            DurableFiles.write(channel, bytes, position);
             bytes.limit(limit);
         }
         if (bytes.hasRemaining()) {
@@ -77,18 +74,16 @@ final class SortedOutput implements AutoCloseable {
         }
     }
 
-    private void flush() throws IOException {
-        buffer.flip();
-        while (buffer.hasRemaining()) {
-            flushed += channel.write(buffer, flushed);
-        }
+    void flush() throws IOException {
+        DurableFiles.write(channel, buffer.flip(), flushed);
+        flushed += buffer.limit();
         buffer.clear();
     }
 
-    /** Writes out the buffer and returns the channel. */
-    FileChannel flushed() throws IOException {
+    /** Writes the buffer, and returns the destination of a row file that follows. {@link #resumeAt} must skip that file. */
+    RowFileWriter.Target rowFile() throws IOException {
         flush();
-        return channel;
+        return (magic, stamp, sections) -> new RowFileWriter(channel, flushed, magic, stamp, sections);
     }
 
     /** Resumes at a position after the caller has written directly to the channel. */

@@ -3,6 +3,7 @@ package io.braid.log.sorted;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.files.LogFiles;
+import io.braid.log.index.BatchRow;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.index.SegmentInfo;
@@ -67,7 +68,7 @@ public final class SortedWriter implements AutoCloseable {
         this.logTag = logTag;
         this.step = step;
         this.out = new SortedOutput(temporary);
-        this.index = SortedIndexBuilder.of(ordinal, (idMsb, idLsb, partition) -> previousSegment, packed);
+        this.index = SortedIndexBuilder.of(ordinal, partition -> previousSegment, packed);
         this.packed = packed;
         step.done();
         out.zeros(SortedFormat.HEADER_BYTES);
@@ -138,17 +139,7 @@ public final class SortedWriter implements AutoCloseable {
                     : ByteBuffer.allocate(2 * table.capacity()).put(table.flip());
             table.putLong(lsn).putInt(SortedFormat.startCrc(batch, at));
         }
-        index.add(
-                key.idMsb(),
-                key.idLsb(),
-                key.partition(),
-                BatchHeader.baseOffset(batch, at),
-                BatchHeader.lastOffsetDelta(batch, at),
-                out.position(),
-                size,
-                BatchHeader.leaderEpoch(batch, at),
-                BatchHeader.newestTimestamp(batch, at),
-                lsn);
+        index.add(key, BatchRow.of(batch, at, out.position(), size, lsn));
         batches++;
         bytes += size;
         firstLsn = lsn < 0 ? firstLsn : Math.min(firstLsn, lsn);
@@ -171,15 +162,7 @@ public final class SortedWriter implements AutoCloseable {
             throws IOException {
         long dataBytes = out.position() - start - SortedFormat.HEADER_BYTES;
         SortedFormat.Section ended = new SortedFormat.Section(
-                type,
-                true,
-                of.idMsb(),
-                of.idLsb(),
-                of.partition(),
-                count,
-                rows.limit() / SortedFormat.ROW_BYTES,
-                dataBytes,
-                previous);
+                type, true, of, count, rows.limit() / SortedFormat.ROW_BYTES, dataBytes, previous);
         ByteBuffer header = SortedFormat.sectionHeader(ended, rows, logTag);
         out.write(rows);
         out.fill(start, header);
@@ -243,10 +226,10 @@ public final class SortedWriter implements AutoCloseable {
         SegmentInfo created = info.endingAt(out.position());
         long indexAt = out.position();
         out.fill(0, SortedFormat.fileHeader(created, run, logTag));
-        long indexBytes = index.write(out.flushed(), indexAt, created, older);
+        long indexBytes = index.write(out.rowFile(), created, older);
         out.resumeAt(indexAt + indexBytes);
         out.write(SortedFormat.footer(indexAt, indexBytes, logTag));
-        out.flushed();
+        out.flush();
         return new Written(temporary, created, indexBytes);
     }
 

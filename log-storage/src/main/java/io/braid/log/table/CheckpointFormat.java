@@ -4,6 +4,7 @@ import io.braid.log.rows.Attributes;
 import io.braid.log.rows.RowFileWriter;
 import io.braid.log.rows.Section;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -111,45 +112,16 @@ final class CheckpointFormat {
     static final int RUN_BYTES = 8;
 
     // An open transaction's row in an incremental checkpoint starts with the topic id and partition.
-    static final int KEYED_EPOCH = 20;
-    static final int KEYED_PRODUCER_ID = 24;
-    static final int KEYED_FIRST_OFFSET = 32;
     static final int KEYED_BYTES = 40;
 
-    static final int EPOCH = 0;
-    static final int EPOCH_START_LSN = 8;
     static final int EPOCH_BYTES = 16;
 
-    static final int ID_MSB = 0;
-    static final int ID_LSB = 8;
-    static final int PARTITION = 16;
-    static final int NEWEST_SEGMENT = 20;
-    static final int LOG_START = 24;
-    static final int NEXT_OFFSET = 32;
-    static final int SIZE_BYTES = 40;
-    static final int PRODUCER_COUNT = 48;
     static final int PARTITION_BYTES = 56;
 
-    static final int PRODUCER_ID = 0;
-    static final int LAST_OFFSET = 8;
-    static final int TIMESTAMP = 16;
-    static final int LAST_SEQUENCE = 24;
-    static final int LAST_OFFSET_DELTA = 28;
-    static final int PRODUCER_EPOCH = 32;
     static final int PRODUCER_BYTES = 40;
 
-    /** In a transaction's row: the index of its partition in the partitions section. */
-    static final int PARTITION_INDEX = 0;
-
-    static final int OPEN_EPOCH = 4;
-    static final int OPEN_PRODUCER_ID = 8;
-    static final int OPEN_FIRST_OFFSET = 16;
     static final int OPEN_BYTES = 24;
 
-    static final int ABORTED_PRODUCER_ID = 8;
-    static final int ABORTED_FIRST_OFFSET = 16;
-    static final int ABORTED_LAST_OFFSET = 24;
-    static final int ABORTED_STABLE_OFFSET = 32;
     static final int ABORTED_BYTES = 40;
 
     private CheckpointFormat() {}
@@ -203,16 +175,19 @@ final class CheckpointFormat {
                 writer.row().putLong(id);
             }
             for (TransactionSnapshot.Open one : open) {
-                writer.row()
-                        .putLong(cached.topicIdMsb(one.partitionRow()))
-                        .putLong(cached.topicIdLsb(one.partitionRow()))
-                        .putInt(cached.partition(one.partitionRow()))
-                        .putShort(one.epoch())
-                        .putShort((short) 0)
-                        .putLong(one.producerId())
-                        .putLong(one.firstOffset());
+                ByteBuffer row = writer.row();
+                row.putLong(cached.topicIdMsb(one.partitionRow())).putLong(cached.topicIdLsb(one.partitionRow()));
+                writeOpen(row.putInt(cached.partition(one.partitionRow())), one);
             }
             writer.commit();
         }
+    }
+
+    /** Writes the fields that follow the partition in the row of an open transaction. */
+    static void writeOpen(ByteBuffer row, TransactionSnapshot.Open open) {
+        row.putShort(open.epoch())
+                .putShort((short) 0)
+                .putLong(open.producerId())
+                .putLong(open.firstOffset());
     }
 }

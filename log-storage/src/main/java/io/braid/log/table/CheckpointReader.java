@@ -9,6 +9,7 @@ import io.braid.log.rows.Section;
 import io.braid.log.state.RunStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,13 +67,8 @@ final class CheckpointReader {
     }
 
     static List<Long> runs(RowFile file) throws IOException {
-        Optional<Section> section = file.section(CheckpointFormat.RUNS, CheckpointFormat.RUN_BYTES);
         List<Long> ids = new ArrayList<>();
-        RowCursor cursor = new RowCursor();
-        for (int row = 0; row < section.map(Section::rows).orElse(0L); row++) {
-            cursor.seek(file, section.get(), row);
-            ids.add(cursor.getLong(0));
-        }
+        file.forEachRow(CheckpointFormat.RUNS, CheckpointFormat.RUN_BYTES, row -> ids.add(row.getLong()));
         return ids;
     }
 
@@ -109,14 +105,7 @@ final class CheckpointReader {
             transactions.onAbortsStored();
         }
         Section open = file.requiredSection(CheckpointFormat.OPEN_BY_KEY, CheckpointFormat.KEYED_BYTES);
-        for (int i = 0; i < open.rows(); i++) {
-            cursor.seek(file, open, i);
-            transactions.addOpen(
-                    partitionAt(cursor),
-                    cursor.getLong(CheckpointFormat.KEYED_PRODUCER_ID),
-                    cursor.getShort(CheckpointFormat.KEYED_EPOCH),
-                    cursor.getLong(CheckpointFormat.KEYED_FIRST_OFFSET));
-        }
+        file.forEachRow(open, row -> readOpen(partitionAt(row), row));
     }
 
     private Checkpoint.Position readPosition() throws IOException {
@@ -134,15 +123,15 @@ final class CheckpointReader {
 
     private void readEpochs() throws IOException {
         Section section = file.requiredSection(CheckpointFormat.EPOCHS, CheckpointFormat.EPOCH_BYTES);
-        for (int row = 0; row < section.rows(); row++) {
-            cursor.seek(file, section, row);
-            int epoch = cursor.getInt(CheckpointFormat.EPOCH);
-            long startLsn = cursor.getLong(CheckpointFormat.EPOCH_START_LSN);
+        file.forEachRow(section, row -> {
+            int epoch = row.getInt();
+            row.getInt(); // reserved
+            long startLsn = row.getLong();
             if (epoch <= epochs.latestEpoch() || startLsn < 0 || startLsn < epochs.latestStartLsn()) {
                 throw file.corrupt("has leader epochs out of order");
             }
             epochs.start(epoch, startLsn);
-        }
+        });
     }
 
     private void readPartitions(int firstUnindexedSegment) throws IOException {
@@ -153,15 +142,14 @@ final class CheckpointReader {
             spilling = true;
             spill.run(tables);
             spilling = false;
-            cursor.seek(file, section, i);
-            int row = readPartition(firstUnindexedSegment);
-            int count = cursor.getInt(CheckpointFormat.PRODUCER_COUNT);
+            ByteBuffer in = cursor.row(file, section, i);
+            int row = readPartition(in, firstUnindexedSegment);
+            int count = in.getInt();
             if (count < 0 || producersRead + count > ofProducers.rows()) {
                 throw file.corrupt("has an invalid number of producers");
             }
             for (int end = (int) producersRead + count; producersRead < end; producersRead++) {
-                nested.seek(file, ofProducers, producersRead);
-                readProducer(row);
+                readProducer(row, nested.row(file, ofProducers, producersRead));
             }
         }
         if (producersRead != ofProducers.rows()) {
@@ -170,52 +158,43 @@ final class CheckpointReader {
     }
 
     private void readTransactions() throws IOException {
-        Optional<Section> open = file.section(CheckpointFormat.OPEN_TRANSACTIONS, CheckpointFormat.OPEN_BYTES);
-        for (int i = 0; i < open.map(Section::rows).orElse(0L); i++) {
-            cursor.seek(file, open.get(), i);
-            transactions.addOpen(
-                    partitionOfTransaction(),
-                    cursor.getLong(CheckpointFormat.OPEN_PRODUCER_ID),
-                    cursor.getShort(CheckpointFormat.OPEN_EPOCH),
-                    cursor.getLong(CheckpointFormat.OPEN_FIRST_OFFSET));
-        }
-        Optional<Section> aborted = file.section(CheckpointFormat.ABORTED_TRANSACTIONS, CheckpointFormat.ABORTED_BYTES);
-        for (int i = 0; i < aborted.map(Section::rows).orElse(0L); i++) {
-            cursor.seek(file, aborted.get(), i);
-            int row = partitionOfTransaction();
+        file.forEachRow(
+                CheckpointFormat.OPEN_TRANSACTIONS,
+                CheckpointFormat.OPEN_BYTES,
+                in -> readOpen(partitionOfTransaction(in), in));
+        file.forEachRow(CheckpointFormat.ABORTED_TRANSACTIONS, CheckpointFormat.ABORTED_BYTES, in -> {
+            int row = partitionOfTransaction(in);
+            in.getInt(); // reserved
             partitions.onChanged(row);
-            transactions.addAborted(
-                    row,
-                    cursor.getLong(CheckpointFormat.ABORTED_PRODUCER_ID),
-                    cursor.getLong(CheckpointFormat.ABORTED_FIRST_OFFSET),
-                    cursor.getLong(CheckpointFormat.ABORTED_LAST_OFFSET),
-                    cursor.getLong(CheckpointFormat.ABORTED_STABLE_OFFSET));
-        }
+            transactions.addAborted(row, in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        });
     }
 
-    private int partitionOfTransaction() throws IOException {
+    private void readOpen(int partitionRow, ByteBuffer in) {
+        short epoch = in.getShort();
+        in.getShort(); // reserved
+        transactions.addOpen(partitionRow, in.getLong(), epoch, in.getLong());
+    }
+
+    private int partitionOfTransaction(ByteBuffer in) throws IOException {
         Section section = file.requiredSection(CheckpointFormat.PARTITIONS, CheckpointFormat.PARTITION_BYTES);
-        nested.seek(file, section, cursor.getInt(CheckpointFormat.PARTITION_INDEX));
-        return partitionAt(nested);
+        return partitionAt(nested.row(file, section, in.getInt()));
     }
 
     /** Returns the table row of the partition whose key starts a row of the file. */
-    private int partitionAt(RowCursor at) throws IOException {
-        int row = partitions.find(
-                at.getLong(CheckpointFormat.ID_MSB),
-                at.getLong(CheckpointFormat.ID_LSB),
-                at.getInt(CheckpointFormat.PARTITION));
+    private int partitionAt(ByteBuffer in) throws IOException {
+        int row = partitions.find(in.getLong(), in.getLong(), in.getInt());
         if (row < 0) {
             throw file.corrupt("has a transaction in an unknown partition");
         }
         return row;
     }
 
-    private int readPartition(int firstUnindexedSegment) throws IOException {
-        int partition = cursor.getInt(CheckpointFormat.PARTITION);
-        int newestSegment = cursor.getInt(CheckpointFormat.NEWEST_SEGMENT);
-        long idMsb = cursor.getLong(CheckpointFormat.ID_MSB);
-        long idLsb = cursor.getLong(CheckpointFormat.ID_LSB);
+    private int readPartition(ByteBuffer in, int firstUnindexedSegment) throws IOException {
+        long idMsb = in.getLong();
+        long idLsb = in.getLong();
+        int partition = in.getInt();
+        int newestSegment = in.getInt();
         if (partition < 0
                 || newestSegment < -1
                 || newestSegment >= firstUnindexedSegment
@@ -224,20 +203,18 @@ final class CheckpointReader {
         }
         int row = partitions.findOrAdd(idMsb, idLsb, partition);
         partitions.setNewest(row, newestSegment, -1);
-        partitions.setLogStartOffset(row, cursor.getLong(CheckpointFormat.LOG_START));
-        partitions.setNextOffset(row, cursor.getLong(CheckpointFormat.NEXT_OFFSET));
-        partitions.addBytes(row, cursor.getLong(CheckpointFormat.SIZE_BYTES));
+        partitions.setLogStartOffset(row, in.getLong());
+        partitions.setNextOffset(row, in.getLong());
+        partitions.addBytes(row, in.getLong());
         return row;
     }
 
-    private void readProducer(int partitionRow) {
-        producers.put(
-                partitionRow,
-                nested.getLong(CheckpointFormat.PRODUCER_ID),
-                nested.getShort(CheckpointFormat.PRODUCER_EPOCH),
-                nested.getInt(CheckpointFormat.LAST_SEQUENCE),
-                nested.getLong(CheckpointFormat.LAST_OFFSET),
-                nested.getInt(CheckpointFormat.LAST_OFFSET_DELTA),
-                nested.getLong(CheckpointFormat.TIMESTAMP));
+    private void readProducer(int partitionRow, ByteBuffer in) {
+        long producerId = in.getLong();
+        long lastOffset = in.getLong();
+        long timestampMs = in.getLong();
+        int lastSequence = in.getInt();
+        int lastOffsetDelta = in.getInt();
+        producers.put(partitionRow, producerId, in.getShort(), lastSequence, lastOffset, lastOffsetDelta, timestampMs);
     }
 }

@@ -109,12 +109,7 @@ final class FullCheckpointWriter {
         List<TransactionSnapshot.Open> open = new ArrayList<>(tables.transactions.open());
         open.sort(Comparator.comparing(one -> fileRows.get(one.partitionRow())));
         for (TransactionSnapshot.Open one : open) {
-            writer.row()
-                    .putInt(fileRows.get(one.partitionRow()))
-                    .putShort(one.epoch())
-                    .putShort((short) 0)
-                    .putLong(one.producerId())
-                    .putLong(one.firstOffset());
+            CheckpointFormat.writeOpen(writer.row().putInt(fileRows.get(one.partitionRow())), one);
         }
     }
 

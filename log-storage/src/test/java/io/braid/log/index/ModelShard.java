@@ -105,11 +105,8 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
         SegmentInfo info =
                 new SegmentInfo(segment, segment, segment * 100L, segment * 100L + 100, 4711, sealedMs(segment));
         Path file = directory.path().resolve(files++ + ".idx");
-        if (files % 4 == 0) {
-            SegmentIndexWriter.write(file, info, oldest.getValue().partitions, oldest.getValue().view, this);
-        } else {
-            PackedIndexWriter.write(file, info, oldest.getValue().partitions, oldest.getValue().view, this);
-        }
+        boolean fixed = files % 4 == 0;
+        SegmentIndexWriter.write(file, info, oldest.getValue().partitions, oldest.getValue().view, this, !fixed);
         sealed.put(segment, open(file));
     }
 
@@ -163,16 +160,16 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
                 BatchLocation old = batches.get(i).at;
                 if (batches.get(i).partition == partition && old.segment() >= first && old.segment() <= last) {
                     builder.add(
-                            idMsb(partition),
-                            idLsb(partition),
-                            partition,
-                            old.baseOffset(),
-                            (int) (old.lastOffset() - old.baseOffset()),
-                            at,
-                            old.sizeBytes(),
-                            old.leaderEpoch(),
-                            old.maxTimestamp(),
-                            -1);
+                            new PartitionKey(idMsb(partition), idLsb(partition), partition),
+                            new BatchRow(
+                                    old.baseOffset(),
+                                    (int) (old.lastOffset() - old.baseOffset()),
+                                    at,
+                                    old.sizeBytes(),
+                                    old.leaderEpoch(),
+                                    old.maxTimestamp(),
+                                    old.maxTimestamp(),
+                                    -1));
                     batches.set(i, new Batch(partition, moved(old, first, at)));
                     at += old.sizeBytes();
                 }

@@ -81,8 +81,8 @@ class PackedIndexTest {
             active.add(partitions, row, offset, 0, 236L * i, 170, 1, 1_700_000_000_000L + segment * 10_000L + i);
             partitions.setNextOffset(row, offset + 1);
         }
-        long bytes =
-                PackedIndexWriter.write(file(segment), info(segment), partitions.snapshot(), active.view(), sealed);
+        long bytes = SegmentIndexWriter.write(
+                file(segment), info(segment), partitions.snapshot(), active.view(), sealed, true);
         opened.add(SegmentIndex.open(this::counting, file(segment), () -> {}));
         return bytes;
     }
@@ -124,8 +124,8 @@ class PackedIndexTest {
         for (int seed = 0; seed < 30; seed++) {
             Random random = new Random(seed);
             int[] previous = {-1};
-            SortedIndexBuilder fixed = SortedIndexBuilder.of(9, (msb, lsb, id) -> previous[0], false);
-            SortedIndexBuilder packed = SortedIndexBuilder.of(9, (msb, lsb, id) -> previous[0], true);
+            SortedIndexBuilder fixed = SortedIndexBuilder.of(9, owner -> previous[0], false);
+            SortedIndexBuilder packed = SortedIndexBuilder.of(9, owner -> previous[0], true);
             int bits = 1 + random.nextInt(64);
             NavigableSet<PartitionKey> keys = keys(random, seed);
             for (PartitionKey key : keys) {
@@ -138,16 +138,7 @@ class PackedIndexTest {
                     long lsn = random.nextInt(20) == 0 ? -1 : random.nextLong() >>> Math.max(1, 64 - bits);
                     for (SortedIndexBuilder builder : List.of(fixed, packed)) {
                         builder.add(
-                                key.idMsb(),
-                                key.idLsb(),
-                                key.partition(),
-                                offset,
-                                delta,
-                                position,
-                                size,
-                                left % 3,
-                                timestamp,
-                                lsn);
+                                key, new BatchRow(offset, delta, position, size, left % 3, timestamp, timestamp, lsn));
                     }
                     offset += delta + 1L;
                 }
@@ -228,7 +219,8 @@ class PackedIndexTest {
     void replacedFileIsNotReopened() throws IOException {
         sealSmallBatches(100);
         try (SegmentIndex index = SegmentIndex.open(file(0))) {
-            PackedIndexWriter.write(file(0), info(0), new PartitionTable().snapshot(), new ActiveIndex(0).view(), NONE);
+            SegmentIndexWriter.write(
+                    file(0), info(0), new PartitionTable().snapshot(), new ActiveIndex(0).view(), NONE, true);
             interruptLookup(index);
 
             assertThatThrownBy(() -> index.key(0)).isInstanceOf(ClosedChannelException.class);

@@ -48,7 +48,7 @@ class SegmentIndexTest {
             int row = partitions.findOrAdd(ids[i % 100], -ids[i % 100], i / 100 * 2);
             active.add(partitions, row, i, 0, i * 100L, 100, 1, i);
         }
-        SegmentIndexWriter.write(file(0), info(0), partitions.snapshot(), active.view(), NONE);
+        SegmentIndexWriter.write(file(0), info(0), partitions.snapshot(), active.view(), NONE, false);
 
         try (SegmentIndex index = SegmentIndex.open(file(0))) {
             index.verify();
@@ -101,7 +101,7 @@ class SegmentIndexTest {
         for (int segment = 0; segment < segments; segment++) {
             ActiveIndex active = new ActiveIndex(segment);
             active.add(partitions, row, segment * 10L, 9, 64, 100, 0, segment * 1000L);
-            SegmentIndexWriter.write(file(segment), info(segment), partitions.snapshot(), active.view(), sealed);
+            SegmentIndexWriter.write(file(segment), info(segment), partitions.snapshot(), active.view(), sealed, false);
             opened.put(segment, SegmentIndex.open(file(segment)));
         }
         for (int first = 16; first < segments / 2; first += 3 * run) {
@@ -135,9 +135,19 @@ class SegmentIndexTest {
     private void merge(Map<Integer, SegmentIndex> opened, SegmentIndexes sealed, int first, int run)
             throws IOException {
         int previous = opened.get(first).find(1, 1, 0).orElseThrow().previousSegment();
-        SegmentIndexBuilder builder = new SegmentIndexBuilder(first, (idMsb, idLsb, partition) -> previous);
+        SegmentIndexBuilder builder = new SegmentIndexBuilder(first, owner -> previous);
         for (int segment = first; segment < first + run; segment++) {
-            builder.add(1, 1, 0, segment * 10L, 9, 64 + 100L * (segment - first), 100, 0, segment * 1000L);
+            builder.addWithoutLsn(
+                    new PartitionKey(1, 1, 0),
+                    new BatchRow(
+                            segment * 10L,
+                            9,
+                            64 + 100L * (segment - first),
+                            100,
+                            0,
+                            segment * 1000L,
+                            segment * 1000L,
+                            -1));
             opened.get(segment).close();
         }
         Path file = directory.path().resolve("merged-" + first);
@@ -162,7 +172,7 @@ class SegmentIndexTest {
         for (int segment = 0; segment < segments; segment++) {
             ActiveIndex active = new ActiveIndex(segment);
             active.add(partitions, row, segment * 10L, 9, 64, 100, segment / 100, segment * 1000L);
-            SegmentIndexWriter.write(file(segment), info(segment), partitions.snapshot(), active.view(), sealed);
+            SegmentIndexWriter.write(file(segment), info(segment), partitions.snapshot(), active.view(), sealed, false);
             opened.add(SegmentIndex.open(file(segment)));
         }
         PartitionIndex index = new IndexSnapshot(List.of(new ActiveIndex(segments).view()), sealed).of(partitions, row);
@@ -200,7 +210,7 @@ class SegmentIndexTest {
         int one = partitions.findOrAdd(0x0102030405060708L, 0x1112131415161718L, 1);
         ActiveIndex earlier = new ActiveIndex(4);
         earlier.add(partitions, one, 0, 9, 128, 500, 1, 1_700_000_000_999L);
-        SegmentIndexWriter.write(file(4), info(4), partitions.snapshot(), earlier.view(), NONE);
+        SegmentIndexWriter.write(file(4), info(4), partitions.snapshot(), earlier.view(), NONE, false);
         try (SegmentIndex previous = SegmentIndex.open(file(4))) {
             ActiveIndex active = new ActiveIndex(5);
             active.add(partitions, one, 10, 4, 128, 300, 1, 1_700_000_000_100L);
@@ -211,7 +221,8 @@ class SegmentIndexTest {
                     new SegmentInfo(5, 5, 50, 53, 790, 1_700_000_001_000L),
                     partitions.snapshot(),
                     active.view(),
-                    segment -> segment == 4 ? Optional.of(previous) : Optional.empty());
+                    segment -> segment == 4 ? Optional.of(previous) : Optional.empty(),
+                    false);
         }
         return file(5);
     }
@@ -275,7 +286,8 @@ class SegmentIndexTest {
 
     @Test
     void segmentWithoutBatchesHasAnIndex() throws IOException {
-        SegmentIndexWriter.write(file(0), info(0), new PartitionTable().snapshot(), new ActiveIndex(0).view(), NONE);
+        SegmentIndexWriter.write(
+                file(0), info(0), new PartitionTable().snapshot(), new ActiveIndex(0).view(), NONE, false);
 
         try (SegmentIndex index = SegmentIndex.open(file(0))) {
             assertThat(index.partitions()).isZero();
@@ -295,9 +307,15 @@ class SegmentIndexTest {
             SegmentIndexBuilder builder = new SegmentIndexBuilder(5, SegmentIndexBuilder.searching(older, 0, 5));
             long msb = 0x0102030405060708L;
             long lsb = 0x1112131415161718L;
-            builder.add(msb, lsb, 1, 10, 4, 128, 300, 1, 1_700_000_000_100L);
-            builder.add(msb, lsb, 0, 0, 0, 500, 100, 1, 1_700_000_000_200L);
-            builder.add(msb, lsb, 1, 15, 0, 700, 90, 2, 1_700_000_000_050L);
+            builder.addWithoutLsn(
+                    new PartitionKey(msb, lsb, 1),
+                    new BatchRow(10, 4, 128, 300, 1, 1_700_000_000_100L, 1_700_000_000_100L, -1));
+            builder.addWithoutLsn(
+                    new PartitionKey(msb, lsb, 0),
+                    new BatchRow(0, 0, 500, 100, 1, 1_700_000_000_200L, 1_700_000_000_200L, -1));
+            builder.addWithoutLsn(
+                    new PartitionKey(msb, lsb, 1),
+                    new BatchRow(15, 0, 700, 90, 2, 1_700_000_000_050L, 1_700_000_000_050L, -1));
             builder.write(file, new SegmentInfo(5, 5, 50, 53, 790, 1_700_000_001_000L), older);
         }
 

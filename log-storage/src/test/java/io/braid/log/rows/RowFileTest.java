@@ -57,12 +57,10 @@ class RowFileTest {
             assertThat(bytes.rows()).isEqualTo(rows);
             assertThat(longs.rows()).isEqualTo(longRows);
             for (int row = rows - 1; row >= 0; row--) {
-                cursor.seek(read, bytes, row);
-                assertThat(cursor.getByte(0)).isEqualTo((byte) row);
+                assertThat(cursor.row(read, bytes, row).get()).isEqualTo((byte) row);
             }
             for (int row = 0; row < longRows; row++) {
-                cursor.seek(read, longs, row);
-                assertThat(cursor.getLong(0)).isEqualTo(row * 3L);
+                assertThat(cursor.row(read, longs, row).getLong()).isEqualTo(row * 3L);
             }
         }
     }
@@ -94,8 +92,7 @@ class RowFileTest {
                 Section longs = read.requiredSection(3, Long.BYTES);
                 IntFunction<RowCursor.Lookup<Long>> row = number -> () -> {
                     RowCursor cursor = new RowCursor();
-                    cursor.seek(read, longs, number);
-                    return cursor.getLong(0);
+                    return cursor.row(read, longs, number).getLong();
                 };
                 long laterNs = TimeUnit.MINUTES.toNanos(2);
 
@@ -177,7 +174,7 @@ class RowFileTest {
             Path file = directory.path().resolve("rows");
             write(file, 100, 30, 1000);
             byte[] bytes = Files.readAllBytes(file);
-            bytes[RowFileFormat.FORMAT_VERSION + 1] = 2;
+            bytes[Long.BYTES + 1] = 2; // the format version follows the magic number
             Files.write(file, bytes);
 
             assertThatThrownBy(() -> open(file))

@@ -94,9 +94,9 @@ class SortedFileTest {
         private PartitionKey key;
 
         @Override
-        public void onPartition(long idMsb, long idLsb, int partition, int previousSegment) {
-            key = new PartitionKey(idMsb, idLsb, partition);
-            assertThat(previousSegment).isEqualTo(partition % 3);
+        public void onPartition(PartitionKey partition, int previousSegment) {
+            key = partition;
+            assertThat(previousSegment).isEqualTo(key.partition() % 3);
         }
 
         @Override
@@ -220,10 +220,13 @@ class SortedFileTest {
                 ByteBuffer more = ByteBuffer.allocate(end + 3 * SortedFormat.HEADER_BYTES)
                         .put(written, 0, end)
                         .put(SortedFormat.sectionHeader(
-                                new SortedFormat.Section((byte) 99, required, 0, 0, 0, 1, 0, 64, -1), none, TAG))
+                                new SortedFormat.Section((byte) 99, required, new PartitionKey(0, 0, 0), 1, 0, 64, -1),
+                                none,
+                                TAG))
                         .put(new byte[64])
                         .put(SortedFormat.sectionHeader(
-                                new SortedFormat.Section(SortedFormat.END, true, 0, 0, 0, all.size() + 2, 0, 0, -1),
+                                new SortedFormat.Section(
+                                        SortedFormat.END, true, new PartitionKey(0, 0, 0), all.size() + 2, 0, 0, -1),
                                 none,
                                 TAG));
                 Files.write(file, more.array());

@@ -3,7 +3,9 @@ package io.braid.jmh;
 import io.braid.log.index.ActiveIndex;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.BatchLocation;
+import io.braid.log.index.BatchRow;
 import io.braid.log.index.IndexSnapshot;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexBuilder;
 import io.braid.log.index.SegmentInfo;
@@ -42,12 +44,13 @@ public class IndexBenchmark {
     public void fill() throws IOException {
         partitions = table();
         index = new ActiveIndex(0);
-        SegmentIndexBuilder builder = new SegmentIndexBuilder(0, (msb, lsb, partition) -> -1);
+        SegmentIndexBuilder builder = new SegmentIndexBuilder(0, owner -> -1);
         int position = 0;
         for (int offset = 0; offset < BATCHES; offset++) {
             for (int row = 0; row < PARTITIONS; row++) {
                 index.add(partitions, row, offset, 0, position, 1000, 0, offset);
-                builder.add(1, 2, row, offset, 0, position, 1000, 0, offset);
+                builder.addWithoutLsn(
+                        new PartitionKey(1, 2, row), new BatchRow(offset, 0, position, 1000, 0, offset, offset, -1));
                 position += 1000;
             }
         }
