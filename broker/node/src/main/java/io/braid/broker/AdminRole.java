@@ -14,7 +14,7 @@ import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metadata.DirectBrokersHandler;
 import io.braid.broker.metadata.WatchHandler;
 import io.braid.broker.metrics.HealthChecks;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.SecurityGaps;
 import io.braid.broker.mirror.feed.FeedHandlers;
 import io.braid.broker.move.MoveEnvironment;
@@ -127,8 +127,8 @@ final class AdminRole implements Component {
 
     @Override
     public void monitor(Scheduler scheduler) {
-        node.metrics().gauges().bind(NodeGauges.Labeled.PURGATORY, "watch", watch::waiting);
-        new ClusterGauges(node.id(), node.metadata()::image).bind(node.metrics().gauges());
+        node.metrics().bind(Metric.PURGATORY, watch::waiting, "watch");
+        new ClusterGauges(node.id(), node.metadata()::image).bind(node.metrics());
         scheduler.every(HealthChecks.SAMPLE_INTERVAL_MS, health::sample);
     }
 

@@ -9,7 +9,7 @@ import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.RewriteKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.metrics.SecurityGaps;
 import io.braid.broker.shard.LogDirectories;
@@ -23,6 +23,7 @@ import io.braid.log.LogDirectoryException;
 import io.braid.log.LogDirectoryInUseException;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
+import io.braid.log.config.LogListener;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.Uninterrupted;
 import io.braid.log.state.StateBudget;
@@ -241,14 +242,18 @@ public final class BraidNode implements AutoCloseable {
         NodeMetrics metrics = opened(new NodeMetrics(runtime));
         CertificateExpiry expiry = certificates.expiry();
         for (CertificateExpiry.Store store : expiry.stores()) {
-            metrics.gauges().bindCertificates(store.listener(), store.setting(), () -> expiry.remainingSeconds(store));
+            metrics.bind(
+                    Metric.CERTIFICATE_REMAINING,
+                    () -> expiry.remainingSeconds(store),
+                    store.listener(),
+                    store.setting());
         }
         MemoryPlan plan = MemoryPlan.of(config.values());
         HeapShares heap = new HeapShares(plan);
         SessionMetadata metadata = new SessionMetadata(
                 runtime, metrics.commands(), () -> storage.topics(), () -> heap.limit(HeapShares.Kind.METADATA));
         new SecurityGaps(config, metadata::image, runtime::wallMs)
-                .forEachKind((kind, count) -> metrics.gauges().bind(NodeGauges.Labeled.SECURITY_GAPS, kind, count));
+                .forEachKind((kind, count) -> metrics.bind(Metric.SECURITY_GAPS, count, kind));
         archive = opened(new ArchiveRole(config, platform, metadata));
         Map<Path, LogDirectory> directories = Uninterrupted.call(runtime, () -> openDirectories(metrics));
         List<MetaProperties> metas = new ArrayList<>();
@@ -290,7 +295,7 @@ public final class BraidNode implements AutoCloseable {
             quorumGauges(metrics);
             metrics.balancer().bind(controller.balancer());
         } else {
-            metrics.gauges().bind(NodeGauges.Level.QUORUM_LEADER, () -> -1);
+            metrics.bind(Metric.QUORUM_LEADER, () -> -1);
         }
         topicGauges(metrics, topics, controller == null ? metadata::image : controller::image);
         if (config.node().isBroker()) {
@@ -341,7 +346,7 @@ public final class BraidNode implements AutoCloseable {
                 watchers,
                 () -> config.quorum().voters().size() > 1
                         || metadata.image().brokers().size() > 1,
-                metrics.gauges()));
+                metrics));
     }
 
     private AdminServer startAdmin(HostPort address, NodeMetrics metrics, NodeSecurity security) throws IOException {
@@ -410,7 +415,7 @@ public final class BraidNode implements AutoCloseable {
      */
     private Map<Path, LogDirectory> openDirectories(NodeMetrics metrics) throws LogDirectoryException {
         Map<Path, LogDirectory> usable = new LinkedHashMap<>();
-        LogEvents events = new LogEvents(metrics.log());
+        LogListener events = metrics.log();
         Map<Path, LogDirectoryException> failures = new LinkedHashMap<>();
         for (Path path : config.logDirectories()) {
             try {
@@ -492,8 +497,7 @@ public final class BraidNode implements AutoCloseable {
         int index = 0;
         for (EventExecutor loop : group) {
             if (loop instanceof SingleThreadEventExecutor single) {
-                metrics.gauges()
-                        .bind(NodeGauges.Labeled.EVENT_LOOP_QUEUE, Integer.toString(index++), single::pendingTasks);
+                metrics.bind(Metric.EVENT_LOOP_QUEUE, single::pendingTasks, Integer.toString(index++));
             }
         }
         return group;
@@ -506,22 +510,16 @@ public final class BraidNode implements AutoCloseable {
     }
 
     private static void topicGauges(NodeMetrics metrics, TopicStore topics, Supplier<ClusterImage> image) {
-        metrics.topicFiles()
-                .bind(
-                        () -> image.get().storedTopics().size(),
-                        () -> TopicStore.fileBytes(image.get()),
-                        topics.cache()::bytes,
-                        topics::failures);
+        metrics.bind(Metric.TOPIC_FILES, () -> image.get().storedTopics().size());
+        metrics.bind(Metric.TOPIC_FILE_BYTES, () -> TopicStore.fileBytes(image.get()));
+        metrics.bind(Metric.TOPIC_CACHE_BYTES, topics.cache()::bytes);
+        metrics.bind(Metric.TOPIC_FILE_FAILURES, topics::failures);
     }
 
     private void quorumGauges(NodeMetrics metrics) {
-        metrics.gauges()
-                .bind(NodeGauges.Level.QUORUM_LEADER, () -> controller.info().leaderId());
-        metrics.gauges()
-                .bind(NodeGauges.Level.QUORUM_TERM, () -> controller.info().leaderEpoch());
-        metrics.gauges().bind(NodeGauges.Level.QUORUM_COMMIT_INDEX, () -> controller
-                .info()
-                .commitIndex());
+        metrics.bind(Metric.QUORUM_LEADER, () -> controller.info().leaderId());
+        metrics.bind(Metric.QUORUM_TERM, () -> controller.info().leaderEpoch());
+        metrics.bind(Metric.QUORUM_COMMIT_INDEX, () -> controller.info().commitIndex());
     }
 
     private Optional<String> notReady() {

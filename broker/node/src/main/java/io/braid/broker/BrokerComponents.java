@@ -33,6 +33,7 @@ import io.braid.broker.fetch.ViewReaders;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.keys.KeyIndexer;
+import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.TelemetryMetrics;
 import io.braid.broker.mirror.Mirroring;
 import io.braid.broker.mirror.source.EncryptedLogins;
@@ -62,6 +63,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The list of a broker's components, and the members that {@link BrokerRole} needs for the steps of its startup.
@@ -85,7 +87,7 @@ record BrokerComponents(
 
         // Storage. The peers close before the cleaner, which may be waiting for another broker.
         ShardRole shards = list.add(new ShardRole(node, resources.logConfig().formats(), resources.fatal()));
-        list.add(new ShardTotals(node.shards(), node.metrics().gauges()));
+        list.add(new ShardTotals(node.shards(), node.metrics()));
         list.add(new StateCacheShare(node));
         list.add(resources.archive().component());
         CompletableFuture<CarriedState> carried = new CompletableFuture<>(); // Queues provide it before any log opens.
@@ -292,16 +294,19 @@ record BrokerComponents(
                 node.peers(),
                 node.authorizer(),
                 node.pools().background()));
-        node.metrics().state().bindReceipts(service::unfinished, service::overdue, service::tooSlow);
+        node.metrics().bind(Metric.ERASURES_UNFINISHED, service::unfinished);
+        node.metrics().bind(Metric.ERASURES_OVERDUE, service::overdue);
+        node.metrics().bind(Metric.ERASURES_TOO_SLOW, service::tooSlow);
     }
 
     private static void addMaintenance(BrokerContext node, Lifecycle list) {
         ShardRecovery recovery =
                 new ShardRecovery(node.id(), node.metadata(), node.shards().replication(), node.peers());
+        LongAdder unverified = node.metrics().unverifiedLogs();
         node.metrics()
-                .state()
-                .bindRecovery(
-                        () -> recovery.missingLogElections() + node.shards().lostLogs());
+                .bind(
+                        Metric.MISSING_LOG_ELECTIONS,
+                        () -> recovery.missingLogElections() + node.shards().lostLogs() + unverified.sum());
         list.add(recovery);
         list.add(new ExpiredTokens(node.id(), node.metadata(), node.values()));
         list.add(new LoadReporter(node));

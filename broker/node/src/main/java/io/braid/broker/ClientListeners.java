@@ -18,7 +18,7 @@ import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.http.RegistryTunnel;
 import io.braid.broker.http.api.HttpApi;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
 import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.quota.ClientThrottle;
 import io.braid.broker.reader.ReaderServices;
@@ -80,7 +80,7 @@ final class ClientListeners implements Component {
         this.prefetch = prefetch;
         this.inFlight = new InFlightBytes(node.memory().bytes(MemoryShare.CLIENT_REQUESTS));
         this.connections = new ClientConnections(node.values(), node.runtime().names(), descriptors);
-        node.metrics().gauges().bind(NodeGauges.Level.CONNECTIONS_LIMIT, connections::effectiveLimit);
+        node.metrics().bind(Metric.CONNECTIONS_LIMIT, connections::effectiveLimit);
         connections.quota().admit(data.quotas()::admits);
         this.streams =
                 node.values().get(StreamKeys.LISTENER).map(address -> new StreamListener(node, descriptors.budget()));
@@ -162,12 +162,10 @@ final class ClientListeners implements Component {
                     node.metrics().requests()));
             servers.add(bound);
             if (server.security().tls().isPresent()) {
-                node.metrics()
-                        .gauges()
-                        .bind(NodeGauges.Labeled.HANDSHAKES_WAITING, listener.name(), bound::handshakesWaiting);
+                node.metrics().bind(Metric.HANDSHAKES_WAITING, bound::handshakesWaiting, listener.name());
             }
         }
-        node.metrics().gauges().bind(NodeGauges.Level.REQUEST_BYTES_HELD, inFlight::usedBytes);
+        node.metrics().bind(Metric.REQUEST_BYTES_HELD, inFlight::usedBytes);
     }
 
     private Gateway createGateway(HandlerTable table, NodeSecurity security) {
@@ -189,8 +187,8 @@ final class ClientListeners implements Component {
                         node.values().get(GatewayKeys.HOLD_MAX_BYTES),
                         node.clients().sessionHeap(),
                         data.fetch().rejections()));
-        node.metrics().gauges().bind(NodeGauges.Labeled.PURGATORY, "gateway", created::heldRequests);
-        node.metrics().gauges().bind(NodeGauges.Level.GATEWAY_BYTES_HELD, created::heldBytes);
+        node.metrics().bind(Metric.PURGATORY, created::heldRequests, "gateway");
+        node.metrics().bind(Metric.GATEWAY_BYTES_HELD, created::heldBytes);
         return created;
     }
 

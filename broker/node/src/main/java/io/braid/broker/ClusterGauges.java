@@ -1,6 +1,7 @@
 package io.braid.broker;
 
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
+import io.braid.broker.metrics.NodeMetrics;
 import io.braid.image.ClusterImage;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -19,19 +20,19 @@ final class ClusterGauges {
         this.images = images;
     }
 
-    void bind(NodeGauges gauges) {
-        gauges.bind(NodeGauges.Level.METADATA_VERSION, () -> images.get().version());
-        gauges.bind(NodeGauges.Level.TOPICS, () -> images.get().topicCount());
-        bind(gauges, NodeGauges.Level.CLUSTER_BROKERS, ClusterHealth::brokers);
-        bind(gauges, NodeGauges.Level.CLUSTER_BROKERS_FENCED, ClusterHealth::fenced);
-        bind(gauges, NodeGauges.Level.CLUSTER_SHARDS, ClusterHealth::shards);
-        bind(gauges, NodeGauges.Level.CLUSTER_SHARDS_OFFLINE, ClusterHealth::offline);
-        bind(gauges, NodeGauges.Level.CLUSTER_SHARDS_UNDER_REPLICATED, ClusterHealth::underReplicated);
-        bind(gauges, NodeGauges.Level.SHARDS_LED, ClusterHealth::led);
+    void bind(NodeMetrics metrics) {
+        metrics.bind(Metric.METADATA_VERSION, () -> images.get().version());
+        metrics.bind(Metric.TOPICS, () -> images.get().topicCount());
+        bind(metrics, Metric.CLUSTER_BROKERS, ClusterHealth::brokers);
+        bind(metrics, Metric.CLUSTER_BROKERS_FENCED, ClusterHealth::fenced);
+        bind(metrics, Metric.CLUSTER_SHARDS, ClusterHealth::shards);
+        bind(metrics, Metric.CLUSTER_SHARDS_OFFLINE, ClusterHealth::offline);
+        bind(metrics, Metric.CLUSTER_SHARDS_UNDER_REPLICATED, ClusterHealth::underReplicated);
+        bind(metrics, Metric.SHARDS_LED, ClusterHealth::led);
     }
 
-    private void bind(NodeGauges gauges, NodeGauges.Level level, ToLongFunction<ClusterHealth> count) {
-        gauges.bind(level, () -> count.applyAsLong(health()));
+    private void bind(NodeMetrics metrics, Metric metric, ToLongFunction<ClusterHealth> count) {
+        metrics.bind(metric, () -> count.applyAsLong(health()));
     }
 
     private ClusterHealth health() {

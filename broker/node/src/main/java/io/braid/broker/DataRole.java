@@ -11,7 +11,8 @@ import io.braid.broker.http.cluster.RecentTraffic;
 import io.braid.broker.keyread.LastRecordSearch;
 import io.braid.broker.keyread.LeaderProof;
 import io.braid.broker.keyread.ReadKeysHandler;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
+import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.offset.DeleteRecordsHandler;
 import io.braid.broker.offset.DescribeProducersHandler;
 import io.braid.broker.offset.ListOffsetsHandler;
@@ -166,19 +167,19 @@ final class DataRole implements Component {
 
     @Override
     public void monitor(Scheduler scheduler) {
-        NodeGauges gauges = node.metrics().gauges();
-        gauges.bind(NodeGauges.Labeled.PURGATORY, "fetch", () -> (long) fetch.waiting() + scan.waiting());
-        gauges.bind(NodeGauges.Labeled.PURGATORY, "produce", produce::waiting);
-        gauges.bind(NodeGauges.Level.FETCH_BYTES_HELD, fetch::heldBytes);
-        gauges.bind(NodeGauges.Level.FETCH_SESSIONS, fetch::sessions);
+        NodeMetrics metrics = node.metrics();
+        metrics.bind(Metric.PURGATORY, () -> (long) fetch.waiting() + scan.waiting(), "fetch");
+        metrics.bind(Metric.PURGATORY, produce::waiting, "produce");
+        metrics.bind(Metric.FETCH_BYTES_HELD, fetch::heldBytes);
+        metrics.bind(Metric.FETCH_SESSIONS, fetch::sessions);
         ClientMemory clients = node.clients();
-        gauges.bind(NodeGauges.Level.FETCH_SESSION_BYTES, clients.sessionHeap()::used);
+        metrics.bind(Metric.FETCH_SESSION_BYTES, clients.sessionHeap()::used);
         for (SharedBudget budget : List.of(clients.sessionSlots(), clients.sessionHeap())) {
-            gauges.bindRejectedSessions(
-                    budget.setting(), () -> fetch.rejections().count(budget));
+            metrics.bind(
+                    Metric.FETCH_SESSIONS_REJECTED, () -> fetch.rejections().count(budget), budget.setting());
         }
         for (SkippedRecords.Cause cause : SkippedRecords.Cause.values()) {
-            gauges.bindIncompleteReads(cause.label(), () -> fetch.skipped().count(cause));
+            metrics.bind(Metric.FETCH_INCOMPLETE, () -> fetch.skipped().count(cause), cause.label());
         }
         publishedNs = node.runtime().nowNs();
         scheduler.every(TRAFFIC_INTERVAL_MS, this::publishTraffic);

@@ -1,6 +1,7 @@
 package io.braid.broker;
 
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
+import io.braid.broker.metrics.NodeMetrics;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import java.io.IOException;
@@ -49,14 +50,14 @@ final class DiskMonitor implements AutoCloseable {
             long thresholdMs,
             List<Watcher> watchers,
             BooleanSupplier hasPeers,
-            NodeGauges gauges) {
+            NodeMetrics metrics) {
         this.thresholdMs = thresholdMs;
         this.watchers = List.copyOf(watchers);
         this.hasPeers = hasPeers;
         watchers.forEach(
                 watcher -> watcher.directories().forEach(directory -> probes.computeIfAbsent(directory, Probe::new)));
         probes.forEach((directory, probe) ->
-                gauges.bind(NodeGauges.Labeled.DISK_SLOW, directory.toString(), () -> probe.impaired ? 1 : 0));
+                metrics.bind(Metric.DISK_SLOW, () -> probe.impaired ? 1 : 0, directory.toString()));
         writers = runtime.pool("braid-disk-probe-%d", probes.size(), IDLE_SECONDS, new LinkedBlockingQueue<>());
         checker = runtime.scheduler("braid-disk-monitor");
         var unused = checker.scheduleWithFixedDelay(this::check, thresholdMs, thresholdMs, TimeUnit.MILLISECONDS);

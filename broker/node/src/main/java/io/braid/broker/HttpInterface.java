@@ -40,7 +40,7 @@ import io.braid.broker.http.registry.SubjectList;
 import io.braid.broker.http.topic.RuleRoutes;
 import io.braid.broker.http.topic.TopicRoutes;
 import io.braid.broker.http.transaction.TransactionRoutes;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.TrafficHistory;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.schema.HttpTransport;
@@ -89,7 +89,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
         routes.addAll(new RegistryRoutes(cluster, node.schemas()).routes());
         Dispatcher dispatcher =
                 new Dispatcher(gateway, node.runtime().pool("braid-http-%d", THREADS, 30, new LinkedBlockingQueue<>()));
-        node.metrics().gauges().bind(NodeGauges.Level.EVENT_STREAMS, dispatcher::streamCount);
+        node.metrics().bind(Metric.EVENT_STREAMS, dispatcher::streamCount);
         HttpAuthenticator login = login(config, passwords);
         HttpApi admin = new HttpApi(
                 new Router(routes),

@@ -1,7 +1,7 @@
 package io.braid.broker;
 
 import io.braid.broker.component.Component;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.NodeMetrics;
 import io.braid.protocol.memory.Parallelism;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -30,7 +30,7 @@ record RequestPools(
         implements Component {
     static RequestPools of(NodeRuntime runtime, int readerThreads, NodeMetrics metrics) {
         ThreadPoolExecutor readers = pool(runtime, "braid-reader", readerThreads);
-        metrics.gauges().bind(NodeGauges.Level.READER_QUEUE, readers.getQueue()::size);
+        metrics.bind(Metric.READER_QUEUE, readers.getQueue()::size);
         return new RequestPools(
                 readers,
                 read -> {

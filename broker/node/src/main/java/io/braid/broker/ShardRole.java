@@ -6,7 +6,8 @@ import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.LogMetrics;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
+import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.shard.InSyncChangeBatches;
 import io.braid.broker.shard.ShardServices;
 import io.braid.broker.shard.Shards;
@@ -103,17 +104,17 @@ final class ShardRole implements Component {
     @Override
     public void monitor(Scheduler scheduler) {
         Shards shards = node.shards();
-        NodeGauges gauges = node.metrics().gauges();
+        NodeMetrics metrics = node.metrics();
         for (int i = 0; i < shards.threadCount(); i++) {
             int thread = i;
-            gauges.bind(NodeGauges.Labeled.SHARD_THREAD_QUEUE, Integer.toString(i), () -> shards.queueDepth(thread));
+            metrics.bind(Metric.SHARD_QUEUE, () -> shards.queueDepth(thread), Integer.toString(i));
         }
-        gauges.bind(NodeGauges.Level.SHARDS, () -> shards.ids().size());
-        gauges.bind(NodeGauges.Level.SHARDS_RECOVERING, shards::recovering);
+        metrics.bind(Metric.SHARDS, () -> shards.ids().size());
+        metrics.bind(Metric.SHARDS_RECOVERING, shards::recovering);
         for (Path directory : node.config().logDirectories()) {
             Volume volume = new Volume(directory);
-            gauges.bind(NodeGauges.Labeled.DISK_FREE, directory.toString(), volume::usableBytes);
-            gauges.bind(NodeGauges.Labeled.DISK_SIZE, directory.toString(), volume::totalBytes);
+            metrics.bind(Metric.DISK_FREE, volume::usableBytes, directory.toString());
+            metrics.bind(Metric.DISK_SIZE, volume::totalBytes, directory.toString());
         }
         node.metrics().state().bind(node.logs().stateBudget(), shards.counters(), shards.transactionLimit());
         scheduler.every(SPACE_INTERVAL_MS, () -> {

@@ -2,7 +2,8 @@ package io.braid.broker;
 
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
+import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.shard.Shards;
 import io.braid.log.SharedLog;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,7 +15,7 @@ final class ShardTotals implements Component {
     private static final long INTERVAL_MS = 5000;
 
     private final Shards shards;
-    private final NodeGauges gauges;
+    private final NodeMetrics metrics;
     private final AtomicLong logBytes = new AtomicLong();
     private final AtomicLong partitions = new AtomicLong();
     private final AtomicLong tableBytes = new AtomicLong();
@@ -22,21 +23,19 @@ final class ShardTotals implements Component {
     private final AtomicLong heldBack = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
 
-    ShardTotals(Shards shards, NodeGauges gauges) {
+    ShardTotals(Shards shards, NodeMetrics metrics) {
         this.shards = shards;
-        this.gauges = gauges;
+        this.metrics = metrics;
     }
 
     @Override
     public void monitor(Scheduler scheduler) {
         scheduler.every(INTERVAL_MS, this::refresh);
-        gauges.bind(NodeGauges.Level.LOG_BYTES, logBytes::get);
-        gauges.bind(NodeGauges.Level.PARTITIONS, partitions::get);
-        gauges.bind(NodeGauges.Level.OPEN_TRANSACTIONS, openTransactions::get);
-        gauges.bind(NodeGauges.Level.RECORDS_HELD_BACK, heldBack::get);
-        gauges.bind(
-                NodeGauges.Level.PARTITION_HEAP_BYTES,
-                () -> partitions.get() == 0 ? 0 : tableBytes.get() / partitions.get());
+        metrics.bind(Metric.LOG_BYTES, logBytes::get);
+        metrics.bind(Metric.PARTITIONS, partitions::get);
+        metrics.bind(Metric.OPEN_TRANSACTIONS, openTransactions::get);
+        metrics.bind(Metric.RECORDS_HELD_BACK, heldBack::get);
+        metrics.bind(Metric.PARTITION_HEAP, () -> partitions.get() == 0 ? 0 : tableBytes.get() / partitions.get());
     }
 
     private static long heldBack(SharedLog log) {

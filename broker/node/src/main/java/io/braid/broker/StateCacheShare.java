@@ -2,7 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
 
 /** Resizes the state cache to the heap that the other kinds of state leave. */
 record StateCacheShare(BrokerContext node) implements Component {
@@ -10,8 +10,8 @@ record StateCacheShare(BrokerContext node) implements Component {
 
     @Override
     public void monitor(Scheduler scheduler) {
-        node.metrics().gauges().bind(NodeGauges.Level.HEAP_POOL_USED, node.heap()::usedBytes);
-        node.metrics().gauges().bind(NodeGauges.Level.HEAP_POOL_LIMIT, node.heap()::poolBytes);
+        node.metrics().bind(Metric.HEAP_POOL_USED, node.heap()::usedBytes);
+        node.metrics().bind(Metric.HEAP_POOL_LIMIT, node.heap()::poolBytes);
         node.heap().track(HeapShares.Kind.CACHE, node.shards().transactionLimit()::requiredBudgetBytes);
         node.heap().trackCached(node.logs().stateBudget()::usedBytes);
         resize();

@@ -10,7 +10,8 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.StreamApi;
 import io.braid.broker.http.api.TokenGuard;
 import io.braid.broker.http.durable.StreamPath;
-import io.braid.broker.metrics.NodeGauges;
+import io.braid.broker.metrics.Metric;
+import io.braid.broker.metrics.NodeMetrics;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.quota.QuotaAccounts;
 import io.braid.broker.token.IssuerKeyFile;
@@ -67,10 +68,10 @@ final class StreamListener implements AutoCloseable {
                 api,
                 security,
                 node.metrics().requests());
-        NodeGauges gauges = node.metrics().gauges();
-        gauges.bind(NodeGauges.Level.STREAM_CONNECTIONS, server::connectionCount);
-        gauges.bind(NodeGauges.Level.STREAM_MEMORY_USED, api::usedBytes);
-        gauges.bind(NodeGauges.Level.STREAM_MEMORY_LIMIT, () -> memoryBytes);
+        NodeMetrics metrics = node.metrics();
+        metrics.bind(Metric.STREAM_CONNECTIONS, server::connectionCount);
+        metrics.bind(Metric.STREAM_MEMORY_USED, api::usedBytes);
+        metrics.bind(Metric.STREAM_MEMORY_LIMIT, () -> memoryBytes);
     }
 
     private HolderQuotas.Budget budget(ConfigKey<Long> key) {
@@ -85,7 +86,7 @@ final class StreamListener implements AutoCloseable {
         TokenVerifier verifier = new TokenVerifier(node.runtime()::wallMs, this::exists);
         IssuerKeyFile keys = new IssuerKeyFile(Path.of(file), verifier);
         repeat(keys::reload);
-        node.metrics().gauges().bind(NodeGauges.Labeled.SECURITY_GAPS, "token_keys", () -> keys.hasProblems() ? 1 : 0);
+        node.metrics().bind(Metric.SECURITY_GAPS, () -> keys.hasProblems() ? 1 : 0, "token_keys");
         return Optional.of(verifier);
     }
 

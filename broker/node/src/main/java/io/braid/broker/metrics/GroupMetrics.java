@@ -5,13 +5,11 @@ import io.braid.broker.group.GroupEvents;
 import io.braid.broker.group.GroupStats;
 import io.braid.broker.group.OffsetStorage;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
@@ -22,20 +20,20 @@ public final class GroupMetrics implements GroupEvents {
     private final Counter offsets;
     private final Counter rebalances;
     private final Timer loads;
-    private final MultiGauge groups;
-    private final MultiGauge lags;
-    private final MultiGauge incomplete;
+    private final Meters.Series groups;
+    private final Meters.Series lags;
+    private final Meters.Series incomplete;
     private volatile CoordinatorMemory memory = new CoordinatorMemory(0, 0, false);
     private volatile Optional<OffsetStorage> storage = Optional.empty();
 
-    GroupMetrics(Meters meters, MeterRegistry registry) {
+    GroupMetrics(Meters meters) {
         commits = meters.timer(Metric.GROUP_COMMIT_SECONDS);
         offsets = meters.counter(Metric.GROUP_OFFSETS);
         rebalances = meters.counter(Metric.GROUP_REBALANCES);
         loads = meters.timer(Metric.GROUP_LOAD_SECONDS);
-        groups = Meters.multiGauge(registry, Metric.GROUPS);
-        lags = Meters.multiGauge(registry, Metric.GROUP_LAG);
-        incomplete = Meters.multiGauge(registry, Metric.GROUP_LAG_INCOMPLETE);
+        groups = meters.series(Metric.GROUPS);
+        lags = meters.series(Metric.GROUP_LAG);
+        incomplete = meters.series(Metric.GROUP_LAG_INCOMPLETE);
         meters.gauge(Metric.COORDINATOR_STATE, () -> memory.usedBytes());
         meters.gauge(Metric.COORDINATOR_BUDGET, () -> memory.budgetBytes());
         meters.gauge(Metric.COORDINATOR_UNLOADED, () -> memory.unloadedPartitions());
@@ -73,31 +71,16 @@ public final class GroupMetrics implements GroupEvents {
 
     /** Replaces the published group counts and lags. */
     public void onCensus(GroupStats census) {
-        groups.register(
-                census.groups().entrySet().stream()
-                        .map(one -> MultiGauge.Row.of(
-                                Tags.of(
-                                        "type",
-                                        one.getKey().type(),
-                                        "state",
-                                        one.getKey().state()),
-                                one.getValue()))
-                        .toList(),
-                true);
-        Map<String, Integer> unmeasured = new TreeMap<>();
+        Map<List<String>, Long> counts = new HashMap<>();
+        census.groups().forEach((kind, count) -> counts.put(List.of(kind.type(), kind.state()), count));
+        groups.replace(counts);
+        Map<List<String>, Integer> unmeasured = new HashMap<>();
         for (String group : new TreeSet<>(census.unmeasured())) {
-            unmeasured.merge(unmeasured.size() < GroupStats.MAX_LAGS ? group : "", 1, Integer::sum);
+            unmeasured.merge(List.of(unmeasured.size() < GroupStats.MAX_LAGS ? group : ""), 1, Integer::sum);
         }
-        incomplete.register(
-                unmeasured.entrySet().stream()
-                        .map(one -> MultiGauge.Row.of(Tags.of("group", one.getKey()), one.getValue()))
-                        .toList(),
-                true);
-        lags.register(
-                census.lags().stream()
-                        .map(lag -> MultiGauge.Row.of(
-                                Tags.of("group", lag.group(), "topic", lag.topic()), (Number) lag.records()))
-                        .toList(),
-                true);
+        incomplete.replace(unmeasured);
+        Map<List<String>, Long> records = new HashMap<>();
+        census.lags().forEach(lag -> records.put(List.of(lag.group(), lag.topic()), lag.records()));
+        lags.replace(records);
     }
 }

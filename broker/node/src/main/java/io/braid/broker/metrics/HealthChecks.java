@@ -102,6 +102,11 @@ public final class HealthChecks {
         private final MeterValues meters = new MeterValues(registry);
         private final Map<Alert, List<HealthIssue>> issues = new EnumMap<>(Alert.class);
 
+        /** Reports a problem of this broker. */
+        private void report(Alert alert, String message, String action) {
+            report(alert, broker, message, action);
+        }
+
         private void report(Alert alert, String subject, String message, String action) {
             report(alert, alert.issue(subject, message, action));
         }
@@ -112,6 +117,26 @@ public final class HealthChecks {
 
         private double increase(Metric counter, long windowMs) {
             return history.increase(counter.meter(), meters.sum(counter), windowMs);
+        }
+
+        /** Returns a tag's values in the series of a counter that have grown in a window. */
+        private List<String> grown(Metric counter, String tag, long windowMs) {
+            return meters.all(counter).stream()
+                    .filter(meter -> hasGrown(meter, windowMs))
+                    .map(meter -> meter.getId().getTag(tag))
+                    .toList();
+        }
+
+        private boolean hasGrown(Meter counter, long windowMs) {
+            return history.increase(counter.getId().toString(), MeterValues.value(counter), windowMs) > 0;
+        }
+
+        /** Returns a tag's values in the series of a gauge that are above 0. */
+        private List<String> raised(Metric gauge, String tag) {
+            return meters.all(gauge).stream()
+                    .filter(meter -> MeterValues.value(meter) > 0)
+                    .map(meter -> meter.getId().getTag(tag))
+                    .toList();
         }
 
         void consumers() {
@@ -131,7 +156,6 @@ public final class HealthChecks {
             if (openSeconds > 300) {
                 report(
                         Alert.TRANSACTION_OPEN,
-                        broker,
                         "a transaction has been open for " + count(openSeconds / 60)
                                 + " minutes, and read_committed consumers cannot read past it",
                         "find it with braid transactions list --state Ongoing, and abort it if its producer is stuck");
@@ -139,30 +163,22 @@ public final class HealthChecks {
         }
 
         void fetchSessions() {
-            for (Meter rejected : meters.all(Metric.FETCH_SESSIONS_REJECTED)) {
-                if (history.increase(rejected.getId().toString(), MeterValues.value(rejected), RATE_WINDOW_MS) > 0) {
-                    String setting = rejected.getId().getTag("setting");
-                    boolean heap = MemoryKeys.FETCH_SESSION_HEAP_PERCENT.name().equals(setting);
-                    report(
-                            Alert.FETCH_SESSIONS_REJECTED,
-                            broker,
-                            "fetch sessions did not fit in the last 5 minutes, so their consumers are slow",
-                            "raise " + (heap ? "the heap or " : "") + setting);
-                }
+            for (String setting : grown(Metric.FETCH_SESSIONS_REJECTED, "setting", RATE_WINDOW_MS)) {
+                boolean heap = MemoryKeys.FETCH_SESSION_HEAP_PERCENT.name().equals(setting);
+                report(
+                        Alert.FETCH_SESSIONS_REJECTED,
+                        "fetch sessions did not fit in the last 5 minutes, so their consumers are slow",
+                        "raise " + (heap ? "the heap or " : "") + setting);
             }
         }
 
         void skippedRecords() {
-            for (Meter reads : meters.all(Metric.FETCH_INCOMPLETE)) {
-                if (history.increase(reads.getId().toString(), MeterValues.value(reads), HOUR_MS) > 0) {
-                    SkippedRecords.Cause cause = SkippedRecords.Cause.valueOf(
-                            reads.getId().getTag("cause").toUpperCase(Locale.ROOT));
-                    report(
-                            Alert.RECORDS_SKIPPED,
-                            broker,
-                            "in the last hour, " + cause.problem,
-                            "find event=records_skipped in the broker's log, and " + cause.fix);
-                }
+            for (String label : grown(Metric.FETCH_INCOMPLETE, "cause", HOUR_MS)) {
+                SkippedRecords.Cause cause = SkippedRecords.Cause.valueOf(label.toUpperCase(Locale.ROOT));
+                report(
+                        Alert.RECORDS_SKIPPED,
+                        "in the last hour, " + cause.problem,
+                        "find event=records_skipped in the broker's log, and " + cause.fix);
             }
         }
 
@@ -222,10 +238,9 @@ public final class HealthChecks {
             }
             for (Meter errors : meters.all(Metric.REQUEST_ERRORS)) {
                 if (Errors.UNKNOWN_SERVER_ERROR.name().equals(errors.getId().getTag("error"))
-                        && history.increase(errors.getId().toString(), MeterValues.value(errors), RATE_WINDOW_MS) > 0) {
+                        && hasGrown(errors, RATE_WINDOW_MS)) {
                     report(
                             Alert.INTERNAL_ERRORS,
-                            broker,
                             errors.getId().getTag("api")
                                     + " requests failed with UNKNOWN_SERVER_ERROR in the last 5 minutes",
                             "find the stack trace in the broker's log, and restart the broker if the errors continue");
@@ -234,7 +249,6 @@ public final class HealthChecks {
             if (increase(Metric.CONNECTIONS_REFUSED, RATE_WINDOW_MS) > 0) {
                 report(
                         Alert.CONNECTIONS_REFUSED,
-                        broker,
                         "the broker reached a connection limit and rejected connections in the last 5 minutes",
                         "look for a client that leaks connections, or raise max.connections and ulimit -n, which"
                                 + " together allow " + count(meters.sum(Metric.CONNECTIONS_LIMIT))
@@ -247,19 +261,15 @@ public final class HealthChecks {
             if (readOnly > 0) {
                 report(
                         Alert.LOG_DIRECTORY_READ_ONLY,
-                        broker,
                         "log directories that are full or have failed: " + count(readOnly),
                         "free disk space, or replace the failed disk and restart the broker");
             }
-            for (Meter slow : meters.all(Metric.DISK_SLOW)) {
-                if (MeterValues.value(slow) > 0) {
-                    report(
-                            Alert.DISK_SLOW,
-                            broker,
-                            "the disk of " + slow.getId().getTag("directory")
-                                    + " is slow or still recovering, so healthy brokers take over where they can",
-                            "check the disk and its other users, or drain the broker with braid shards drain");
-                }
+            for (String directory : raised(Metric.DISK_SLOW, "directory")) {
+                report(
+                        Alert.DISK_SLOW,
+                        "the disk of " + directory
+                                + " is slow or still recovering, so healthy brokers take over where they can",
+                        "check the disk and its other users, or drain the broker with braid shards drain");
             }
             for (Meter meter : meters.all(Metric.DISK_FREE)) {
                 String directory = meter.getId().getTag("directory");
@@ -269,12 +279,11 @@ public final class HealthChecks {
                 String action = "reduce retention.ms of large topics, or move shards to other brokers with braid"
                         + " shards drain";
                 if (free < 0.1) {
-                    report(Alert.DISK_LOW, broker, "less than 10% of the disk of " + directory + " is free", action);
+                    report(Alert.DISK_LOW, "less than 10% of the disk of " + directory + " is free", action);
                 }
                 if (history.lasts("fills " + directory, fills && free < 0.4, TREND_MS)) {
                     report(
                             Alert.DISK_FILLS_UP,
-                            broker,
                             "at the rate of the last hour, " + directory + " will be full within four hours",
                             action);
                 }
@@ -285,21 +294,18 @@ public final class HealthChecks {
             if (increase(Metric.LOG_DAMAGE, HOUR_MS) > 0) {
                 report(
                         Alert.LOG_DAMAGED,
-                        broker,
                         "the broker found corrupt log entries in the last hour, which indicates faulty hardware",
                         "find event=log_damaged in the broker's log, and replace the disk");
             }
             if (increase(Metric.MISSING_LOG_ELECTIONS, HOUR_MS) > 0) {
                 report(
                         Alert.ELECTED_WITHOUT_LOG,
-                        broker,
                         "a shard continued although the log of its last in-sync replica was offline, missing or unverified, so it may lack acknowledged records",
                         "find the shard with event=unclean_election, recovery_election, shard_log_missing or sole_replica_unverified; copy a missing disk before you mount it again, or restore the log");
             }
             if (increase(Metric.TAIL_LOST, HOUR_MS) > 0) {
                 report(
                         Alert.UNSYNCED_TAIL_LOST,
-                        broker,
                         "the broker lost the unflushed end of a log in a power failure or with its volume, and"
                                 + " restores it from other replicas",
                         "check whether other brokers report the same, in which case records may be lost");
@@ -309,7 +315,6 @@ public final class HealthChecks {
             if (slow > 0.01 * increase(Metric.FSYNC_SECONDS, RATE_WINDOW_MS)) {
                 report(
                         Alert.FSYNC_SLOW,
-                        broker,
                         "over 1% of the fsyncs in the last 5 minutes took more than a second",
                         "move other writers off the disk, or use a faster one");
             }
@@ -317,7 +322,6 @@ public final class HealthChecks {
             if (history.lasts("dead bytes", dead > 0.5 && meters.sum(Metric.LOG_BYTES) > 10e9, 6 * HOUR_MS)) {
                 report(
                         Alert.DEAD_BYTES,
-                        broker,
                         "deleted batches take up " + percent(dead) + " of the logs, and merging does not reclaim them",
                         "check replication, and then raise log.rewrite.bytes.per.second");
             }
@@ -329,7 +333,6 @@ public final class HealthChecks {
             if (unflushed > 0.6) {
                 report(
                         Alert.STATE_FLUSH_BEHIND,
-                        broker,
                         "unflushed changes use " + percent(unflushed) + " of the state budget; writes wait at 75%",
                         "check for slow followers and a slow disk, or " + action);
             }
@@ -337,7 +340,6 @@ public final class HealthChecks {
             if (open > 0.8) {
                 report(
                         Alert.OPEN_TRANSACTIONS_NEAR_LIMIT,
-                        broker,
                         "partitions with open transactions have reached " + percent(open) + " of their limit",
                         "commit more often, or " + action);
             }
@@ -345,7 +347,6 @@ public final class HealthChecks {
             if (recovering > 0) {
                 report(
                         Alert.SHARDS_RECOVERING,
-                        broker,
                         "replicas that are offline until their recovery succeeds: " + count(recovering),
                         "check the object store, and search the broker's log for event=shard_offline");
             }
@@ -353,21 +354,18 @@ public final class HealthChecks {
             if (failingIndexes > 0) {
                 report(
                         Alert.KEY_INDEX_FAILS,
-                        broker,
                         "replicas whose key index cannot be built or written: " + count(failingIndexes),
                         "search the broker's log for event=key_index_failed");
             }
             if (increase(Metric.SHARD_DEFECTS, HOUR_MS) > 0) {
                 report(
                         Alert.SHARD_DEFECT,
-                        broker,
                         "an unexpected exception took a shard offline in the last hour",
                         "report the stack trace of event=shard_offline as a bug");
             }
             if (increase(Metric.STATE_REBUILDS, HOUR_MS) > 0) {
                 report(
                         Alert.STATE_REBUILT,
-                        broker,
                         "the broker rebuilt a corrupt state file from its log in the last hour",
                         "check the disk");
             }
@@ -377,7 +375,6 @@ public final class HealthChecks {
             if (meters.sum(Metric.TRANSACTION_SHORTFALL) > 0) {
                 report(
                         Alert.COMMITS_UNDER_REPLICATED,
-                        broker,
                         "commits of transactions require fewer in-sync replicas than their records, so lost disks can abort an acknowledged transaction",
                         "give __transaction_state the highest min.insync.replicas of your transactional topics, and at least as many replicas");
             }
@@ -385,7 +382,6 @@ public final class HealthChecks {
             if (unloaded > 0) {
                 report(
                         Alert.COORDINATOR_NOT_LOADED,
-                        broker,
                         "coordinator partitions that do not fit in memory: " + count(unloaded)
                                 + "; their groups and transactional ids are unavailable",
                         "restart the broker with a larger heap or " + CoordinatorKeys.LOAD_MAX_HEAP_PERCENT.name()
@@ -395,7 +391,6 @@ public final class HealthChecks {
                     || coordinatorsNearlyFull.getAsBoolean()) {
                 report(
                         Alert.COORDINATOR_MEMORY_LOW,
-                        broker,
                         "the broker's coordinators are running out of memory and may reject new groups, offsets and"
                                 + " transactional ids",
                         "delete unused groups, or raise the heap or " + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name());
@@ -404,7 +399,6 @@ public final class HealthChecks {
             if (oversized > 0) {
                 report(
                         Alert.GROUP_OVERSIZED,
-                        broker,
                         "groups that do not read all their topics, because a pattern or an assignment is too large: "
                                 + count(oversized),
                         "narrow the subscription, or raise the heap or "
@@ -414,17 +408,13 @@ public final class HealthChecks {
             if (offsets > 0.8) {
                 report(
                         Alert.OFFSETS_DISK_LOW,
-                        broker,
                         "committed offsets use " + percent(offsets) + " of their disk limit",
                         "delete unused groups, or raise offsets.max.disk.bytes");
             }
         }
 
         void mirrors() {
-            List<String> paused = meters.all(Metric.MIRROR_PAUSED).stream()
-                    .filter(meter -> MeterValues.value(meter) > 0)
-                    .map(meter -> meter.getId().getTag("link"))
-                    .toList();
+            List<String> paused = raised(Metric.MIRROR_PAUSED, "link");
             for (Meter lag : meters.all(Metric.MIRROR_LAG_SECONDS)) {
                 String link = lag.getId().getTag("link");
                 if (MeterValues.value(lag) > 300 && !paused.contains(link)) {
@@ -436,15 +426,12 @@ public final class HealthChecks {
                             "find the cause with braid mirror status " + link);
                 }
             }
-            for (Meter incomplete : meters.all(Metric.MIRROR_INCOMPLETE)) {
-                String link = incomplete.getId().getTag("link");
-                if (MeterValues.value(incomplete) > 0) {
-                    report(
-                            Alert.MIRROR_INCOMPLETE,
-                            "link " + link,
-                            broker + " cannot copy some of the source's topics, group offsets or new records",
-                            "find the reason and the fix with braid mirror status " + link);
-                }
+            for (String link : raised(Metric.MIRROR_INCOMPLETE, "link")) {
+                report(
+                        Alert.MIRROR_INCOMPLETE,
+                        "link " + link,
+                        broker + " cannot copy some of the source's topics, group offsets or new records",
+                        "find the reason and the fix with braid mirror status " + link);
             }
             for (Meter stopped : meters.all(Metric.MIRROR_STOPPED)) {
                 String link = stopped.getId().getTag("link");
@@ -464,14 +451,12 @@ public final class HealthChecks {
                     || meters.sum(Metric.ARCHIVE_FAILING_REPLICAS) > 0) {
                 report(
                         Alert.OBJECT_STORE_FAILS,
-                        broker,
                         "archiving or reading from the object store failed in the last 5 minutes",
                         action + " or in the broker's log");
             }
             if (meters.sum(Metric.ARCHIVE_FENCED) > 0) {
                 report(
                         Alert.OBJECT_STORE_FENCED,
-                        broker,
                         "uploads and backups have stopped, because the store may be unmounted or belong to another copy of the cluster",
                         action);
             }
@@ -479,7 +464,6 @@ public final class HealthChecks {
             if (damaged > 0) {
                 report(
                         Alert.ARCHIVE_DAMAGED,
-                        broker,
                         "objects that are missing or corrupt, or hold records that a log has lost: " + count(damaged),
                         "find the records and the fix with braid storage status");
             }
@@ -487,14 +471,12 @@ public final class HealthChecks {
             if (lag > meters.sum(Metric.ARCHIVE_UPLOAD_INTERVAL_SECONDS) + 900) {
                 report(
                         Alert.UPLOAD_LAGS,
-                        broker,
                         "records have waited " + count(lag / 60) + " minutes for their upload",
                         action);
             }
             if (meters.sum(Metric.ARCHIVE_REWRITE_OVERDUE_SECONDS) > 3600) {
                 report(
                         Alert.ERASURE_OVERDUE,
-                        broker,
                         "the rewrite of an object with deleted records is over an hour late",
                         action);
             }
@@ -503,14 +485,12 @@ public final class HealthChecks {
             if (interval > 0 && age > 2 * interval + 600) {
                 report(
                         Alert.BACKUP_OVERDUE,
-                        broker,
                         "no restore point has been created for " + count(age / 60) + " minutes",
                         "find the cause with braid backup create");
             }
             if (meters.sum(Metric.BACKUP_FAILING) > 0) {
                 report(
                         Alert.BACKUP_FAILS,
-                        broker,
                         "the last restore point has failed, or a restore point is damaged",
                         "find the cause with braid storage status");
             }
@@ -560,14 +540,11 @@ public final class HealthChecks {
         }
 
         void tokenKeys() {
-            for (Meter meter : meters.all(Metric.SECURITY_GAPS)) {
-                if ("token_keys".equals(meter.getId().getTag("kind")) && MeterValues.value(meter) > 0) {
-                    report(
-                            Alert.SECURITY_GAP,
-                            broker,
-                            "stream.token.keys.file is unreadable or has an invalid line, so a key change may not apply and the node cannot restart",
-                            "fix the problem that event=token_keys_invalid names in the node's log");
-                }
+            if (raised(Metric.SECURITY_GAPS, "kind").contains("token_keys")) {
+                report(
+                        Alert.SECURITY_GAP,
+                        "stream.token.keys.file is unreadable or has an invalid line, so a key change may not apply and the node cannot restart",
+                        "fix the problem that event=token_keys_invalid names in the node's log");
             }
         }
 
@@ -576,7 +553,6 @@ public final class HealthChecks {
             if (paused > 0.2) {
                 report(
                         Alert.COLLECTS_GARBAGE,
-                        broker,
                         "garbage collection paused the broker for " + percent(paused) + " of the last 5 minutes",
                         "raise BRAID_HEAP and the container's memory limit");
             }
@@ -584,7 +560,6 @@ public final class HealthChecks {
             if (files > 0.8) {
                 report(
                         Alert.FILES_RUN_OUT,
-                        broker,
                         "the broker uses " + percent(files) + " of its file descriptors",
                         "raise the limit with ulimit -n, LimitNOFILE or the container's ulimits");
             }

@@ -8,9 +8,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Metrics for the shared logs: appends, reads, fsyncs, and the life cycle of segments. */
+/** Metrics for the shared logs: appends, reads, fsyncs, and the life cycle of segments, which it also logs. */
 public final class LogMetrics implements LogListener {
+
+    /** Operators configure this logger by its name. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.braid.broker.LogEvents");
 
     private final Timer fsync;
     private final LongAdder fsyncBytes = new LongAdder();
@@ -81,16 +87,32 @@ public final class LogMetrics implements LogListener {
 
     @Override
     public void onRecovered(int shard, long nextLsn, long replayedEntries, long replayedBytes, long nanos) {
+        LOG.debug(
+                "event=shard_recovered shard={} next_lsn={} replayed_entries={} replayed_bytes={} ms={}",
+                shard,
+                nextLsn,
+                replayedEntries,
+                replayedBytes,
+                nanos / 1_000_000);
         recoveredBytes.add(replayedBytes);
     }
 
     @Override
     public void onUnsyncedTailLost(int shard, long endLsn, long bytes, String reason) {
+        LOG.warn("event=unsynced_tail_lost shard={} end_lsn={} bytes={} reason=\"{}\"", shard, endLsn, bytes, reason);
         lostBytes.add(bytes);
     }
 
     @Override
     public void onCorruption(int shard, long fromLsn, long toLsn, Path file, long position, String reason) {
+        LOG.error(
+                "event=log_damaged shard={} from_lsn={} to_lsn={} file={} position={} reason=\"{}\"",
+                shard,
+                fromLsn,
+                toLsn,
+                file,
+                position,
+                reason);
         corruptions.increment();
     }
 
@@ -118,6 +140,12 @@ public final class LogMetrics implements LogListener {
 
     @Override
     public void onRewritten(int shard, int segments, long bytesBefore, long bytesAfter) {
+        LOG.debug(
+                "event=segments_rewritten shard={} segments={} bytes_before={} bytes_after={}",
+                shard,
+                segments,
+                bytesBefore,
+                bytesAfter);
         rewrites.increment();
         rewrittenSegments.add(segments);
         rewriteBytes.add(bytesAfter);
@@ -131,11 +159,18 @@ public final class LogMetrics implements LogListener {
 
     @Override
     public void onKeyIndexDiscarded(int shard, String reason) {
+        LOG.warn("event=key_index_discarded shard={} reason=\"{}\"", shard, reason);
         keyIndexRebuilds.increment();
     }
 
     @Override
+    public void onKeyIndexProgress(int shard, Uuid topicId, int percent) {
+        LOG.info("event=key_index_progress shard={} topic_id={} percent={}", shard, topicId, percent);
+    }
+
+    @Override
     public void onWritable(Path directory, boolean writable, long freeBytes) {
+        LOG.warn("event=log_directory_writable directory={} writable={} free_bytes={}", directory, writable, freeBytes);
         if (writable) {
             readOnly.remove(directory);
         } else {
@@ -145,6 +180,7 @@ public final class LogMetrics implements LogListener {
 
     @Override
     public void onFailed(Path directory, Throwable cause) {
+        LOG.error("event=log_directory_failed directory={}", directory, cause);
         readOnly.add(directory);
     }
 }

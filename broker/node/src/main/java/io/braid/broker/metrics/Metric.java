@@ -3,10 +3,10 @@ package io.braid.broker.metrics;
 import java.util.List;
 
 /**
- * Describes every meter that a node registers itself; docs/reference/metrics.md is generated from it. The JVM's meters
- * are in {@link JvmMetric}.
+ * Describes every meter that a node registers itself; docs/reference/metrics.md is generated from it. Micrometer's
+ * binders add the JVM's meters.
  */
-enum Metric {
+public enum Metric {
     REQUEST_SECONDS(
             "braid.request",
             Kind.TIMER,
@@ -47,7 +47,7 @@ enum Metric {
             "braid.connections.opened", Kind.COUNTER, "connections", "The number of accepted connections.", "listener"),
     CONNECTIONS_LIMIT(
             "braid.connections.limit",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "connections",
             "The maximum number of client connections: max.connections, or less if the file descriptors do not suffice."),
     CONNECTIONS_REFUSED(
@@ -84,7 +84,7 @@ enum Metric {
             "listener"),
     REQUEST_BYTES_HELD(
             "braid.request.held.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The memory held by requests, limited by queued.max.request.bytes."),
 
@@ -193,7 +193,7 @@ enum Metric {
             Kind.GAUGE,
             "s",
             "The time since the cleaner last completed a round over all shards."),
-    LOG_BYTES("braid.log.size.bytes", Kind.GAUGE, "bytes", "The size of the shared logs on disk."),
+    LOG_BYTES("braid.log.size.bytes", Kind.LEVEL, "bytes", "The size of the shared logs on disk."),
 
     DISK_FREE(
             "braid.log.disk.free.bytes",
@@ -214,11 +214,11 @@ enum Metric {
             "The size of a log directory's file system.",
             "directory"),
 
-    SHARDS("braid.shards", Kind.GAUGE, "shards", "The number of shards open on this node."),
-    SHARDS_LED("braid.shards.led", Kind.GAUGE, "shards", "The number of shards that this broker leads."),
+    SHARDS("braid.shards", Kind.LEVEL, "shards", "The number of shards open on this node."),
+    SHARDS_LED("braid.shards.led", Kind.LEVEL, "shards", "The number of shards that this broker leads."),
     SHARDS_RECOVERING(
             "braid.shards.recovering",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "shards",
             "The number of shards that are offline on this broker while they rebuild their state or wait for the object store."),
     HOT_SHARD(
@@ -390,20 +390,20 @@ enum Metric {
             "bytes",
             "The size of the batches that this broker has copied.",
             "link"),
-    PARTITIONS("braid.partitions", Kind.GAUGE, "partitions", "The number of partitions with data on this node."),
+    PARTITIONS("braid.partitions", Kind.LEVEL, "partitions", "The number of partitions with data on this node."),
     PARTITION_HEAP(
             "braid.partition.heap.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The heap usage of the cached partitions and producers, divided by the number of partitions with data."),
     HEAP_POOL_USED(
             "braid.heap.pool.used.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The estimated heap usage of all state, requests and responses."),
     HEAP_POOL_LIMIT(
             "braid.heap.pool.limit.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The part of the heap that state, requests and responses share."),
     STATE_BUDGET(
@@ -507,12 +507,12 @@ enum Metric {
             "The limit for braid_open_transactions, which follows from braid_state_budget_bytes."),
     OPEN_TRANSACTIONS(
             "braid.open.transactions",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "partitions",
             "The number of partitions with an open transaction, counted once per transaction."),
     RECORDS_HELD_BACK(
             "braid.records.held.back",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "records",
             "The largest number of records in one partition that read_committed consumers cannot read yet."),
     TRANSACTION_AGE(
@@ -539,7 +539,7 @@ enum Metric {
             "thread"),
     EVENT_LOOP_QUEUE(
             "braid.eventloop.queue", Kind.GAUGE, "tasks", "The number of tasks queued for an event loop.", "thread"),
-    READER_QUEUE("braid.reader.queue", Kind.GAUGE, "reads", "The number of reads queued for the reader threads."),
+    READER_QUEUE("braid.reader.queue", Kind.LEVEL, "reads", "The number of reads queued for the reader threads."),
     PURGATORY(
             "braid.purgatory",
             Kind.GAUGE,
@@ -547,10 +547,10 @@ enum Metric {
             "The number of waiting requests, by kind: produce, fetch, watch, or gateway (waiting for a"
                     + " new leader).",
             "kind"),
-    FETCH_SESSIONS("braid.fetch.sessions", Kind.GAUGE, "sessions", "The number of incremental fetch sessions."),
+    FETCH_SESSIONS("braid.fetch.sessions", Kind.LEVEL, "sessions", "The number of incremental fetch sessions."),
     FETCH_SESSION_BYTES(
             "braid.fetch.sessions.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The estimated heap usage of fetch and share sessions, limited by fetch.session.heap.percent."),
     FETCH_SESSIONS_REJECTED(
@@ -569,33 +569,33 @@ enum Metric {
             "cause"),
     FETCH_BYTES_HELD(
             "braid.fetch.held.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The memory held by records that were read but not yet sent, limited by fetch.inflight.max.bytes."),
 
     GATEWAY_BYTES_HELD(
             "braid.gateway.held.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The memory held by gateway requests that wait for a new leader, limited by gateway.hold.max.bytes."),
     EVENT_STREAMS(
             "braid.http.event.streams",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "streams",
             "The number of open event streams on all HTTP listeners."),
     STREAM_CONNECTIONS(
             "braid.stream.connections",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "connections",
             "The number of open connections to stream.listener."),
     STREAM_MEMORY_USED(
             "braid.stream.memory.used.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The memory of the requests and open streams of stream.listener."),
     STREAM_MEMORY_LIMIT(
             "braid.stream.memory.limit.bytes",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "bytes",
             "The memory limit from stream.memory.percent, or 0 if stream.listener is off."),
     STREAM_RESPONSES(
@@ -814,8 +814,8 @@ enum Metric {
             Kind.GAUGE,
             "s",
             "The time between restore points, from backup.interval.ms. 0 if they are disabled."),
-    METADATA_VERSION("braid.metadata.version", Kind.GAUGE, "index", "The Raft index of the current metadata image."),
-    TOPICS("braid.topics", Kind.GAUGE, "topics", "The number of topics in the cluster."),
+    METADATA_VERSION("braid.metadata.version", Kind.LEVEL, "index", "The Raft index of the current metadata image."),
+    TOPICS("braid.topics", Kind.LEVEL, "topics", "The number of topics in the cluster."),
     TOPIC_FILES(
             "braid.metadata.topic.files", Kind.GAUGE, "files", "The number of files in which this node stores topics."),
     TOPIC_FILE_BYTES(
@@ -839,35 +839,35 @@ enum Metric {
             "Failed writes of topic files. New topics stay on the heap until a retry succeeds."),
     CLUSTER_BROKERS(
             "braid.cluster.brokers",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "brokers",
             "The number of registered brokers, according to this broker's metadata."),
     CLUSTER_BROKERS_FENCED(
             "braid.cluster.brokers.fenced",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "brokers",
             "The number of registered brokers that are down or not ready. They lead no shards."),
     CLUSTER_SHARDS(
             "braid.cluster.shards",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "shards",
             "The number of shards in the cluster, according to this broker's metadata."),
     CLUSTER_SHARDS_OFFLINE(
-            "braid.cluster.shards.offline", Kind.GAUGE, "shards", "The number of shards without a leader."),
+            "braid.cluster.shards.offline", Kind.LEVEL, "shards", "The number of shards without a leader."),
     CLUSTER_SHARDS_UNDER_REPLICATED(
             "braid.cluster.shards.underreplicated",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "shards",
             "The number of shards with at least one replica that is not in sync."),
     QUORUM_LEADER(
             "braid.quorum.leader",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "node id",
             "The active controller, or -1 if this node is not a controller or does not know the leader."),
-    QUORUM_TERM("braid.quorum.term", Kind.GAUGE, "term", "The Raft term of this controller."),
+    QUORUM_TERM("braid.quorum.term", Kind.LEVEL, "term", "The Raft term of this controller."),
     QUORUM_COMMIT_INDEX(
             "braid.quorum.commit.index",
-            Kind.GAUGE,
+            Kind.LEVEL,
             "index",
             "The index of the last committed entry on this controller."),
     BALANCER_MOVES(
@@ -909,6 +909,8 @@ enum Metric {
     enum Kind {
         COUNTER,
         GAUGE,
+        /** A gauge without tags that every node has. It is 0 until a component binds its source. */
+        LEVEL,
         TIMER
     }
 

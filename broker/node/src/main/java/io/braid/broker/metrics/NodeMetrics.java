@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * All metrics of a node. Each component receives the part that it reports to. Thread-safe.
@@ -31,40 +32,29 @@ public final class NodeMetrics implements AutoCloseable {
 
     private final Meters meters = new Meters(registry);
     private final JvmGcMetrics gc = new JvmGcMetrics();
-    private final RequestMetrics requests;
-    private final LogMetrics log;
-    private final TopicFileMetrics topicFiles;
-    private final NodeGauges gauges;
-    private final BalancerMetrics balancer;
-    private final CommandMetrics commands;
-    private final GroupMetrics groups;
-    private final TransactionMetrics transactions;
+    private final RequestMetrics requests = new RequestMetrics(meters);
+    private final LogMetrics log = new LogMetrics(meters);
+    private final TopicFileMetrics topicFiles = new TopicFileMetrics(meters);
+
+    private final BalancerMetrics balancer = new BalancerMetrics(meters);
+    private final CommandMetrics commands = new CommandMetrics(meters);
+    private final GroupMetrics groups = new GroupMetrics(meters);
+    private final TransactionMetrics transactions = new TransactionMetrics(meters);
     private final CleanerMetrics cleaner;
-    private final TrafficMetrics traffic;
-    private final QuotaMetrics quotas;
+    private final TrafficMetrics traffic = new TrafficMetrics(meters, log::onRead, requests);
+    private final QuotaMetrics quotas = new QuotaMetrics(meters);
     private final MirrorMetrics mirrors = new MirrorMetrics(registry);
-    private final ArchiveMetrics archive = new ArchiveMetrics(new Meters(registry));
+    private final ArchiveMetrics archive = new ArchiveMetrics(meters);
     private final QueueMetrics queues;
     private final TelemetryMetrics telemetry = new TelemetryMetrics(meters);
-    private final RatisMetrics ratis;
-    private final TrafficHistory history;
+    private final RatisMetrics ratis = new RatisMetrics(meters);
+    private final TrafficHistory history = new TrafficHistory(registry);
 
     public NodeMetrics(NodeRuntime runtime) {
         this.runtime = runtime;
-        this.queues = new QueueMetrics(runtime, meters, registry);
-        requests = new RequestMetrics(meters);
-        log = new LogMetrics(meters);
-        topicFiles = new TopicFileMetrics(meters);
-        gauges = new NodeGauges(meters);
-        commands = new CommandMetrics(meters);
-        balancer = new BalancerMetrics(meters);
-        groups = new GroupMetrics(meters, registry);
-        transactions = new TransactionMetrics(meters);
+        this.queues = new QueueMetrics(runtime, meters);
+        meters.registerLevels();
         cleaner = new CleanerMetrics(runtime, meters);
-        traffic = new TrafficMetrics(registry, log::onRead, requests);
-        quotas = new QuotaMetrics(registry);
-        ratis = new RatisMetrics(registry);
-        history = new TrafficHistory(registry);
         new ClassLoaderMetrics().bindTo(registry);
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -82,8 +72,12 @@ public final class NodeMetrics implements AutoCloseable {
         return log;
     }
 
-    public NodeGauges gauges() {
-        return gauges;
+    /**
+     * Sets the source of a gauge or counter. The scraping thread calls it, so it must be cheap and thread-safe, and must
+     * not throw. A later source replaces that of a {@link Metric.Kind#LEVEL}; any other series keeps its first source.
+     */
+    public void bind(Metric metric, LongSupplier source, String... tagValues) {
+        meters.bind(metric, source, tagValues);
     }
 
     public BalancerMetrics balancer() {
@@ -103,7 +97,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     public StateMetrics state() {
-        return new StateMetrics(meters, unverifiedLogs::sum);
+        return new StateMetrics(meters);
     }
 
     /** Counts the shards whose only replica leads with a log that may be incomplete. */

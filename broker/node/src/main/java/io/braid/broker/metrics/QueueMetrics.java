@@ -2,16 +2,14 @@ package io.braid.broker.metrics;
 
 import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.queue.admin.QueueCensus;
-import io.braid.broker.share.NamedTotals;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueTotals;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -33,19 +31,19 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
 
     private final NodeRuntime runtime;
     private final Map<QueueEvents.Kind, Counter> events = new EnumMap<>(QueueEvents.Kind.class);
-    private final Map<Metric, MultiGauge> gauges = new EnumMap<>(Metric.class);
+    private final Map<Metric, Meters.Series> gauges = new EnumMap<>(Metric.class);
     private final Timer loads;
     private volatile LongSupplier sessions = () -> 0;
     private volatile long partitions;
     private volatile boolean incomplete;
 
-    QueueMetrics(NodeRuntime runtime, Meters meters, MeterRegistry registry) {
+    QueueMetrics(NodeRuntime runtime, Meters meters) {
         this.runtime = runtime;
         for (QueueEvents.Kind kind : QueueEvents.Kind.values()) {
             events.put(kind, meters.counter(Metric.QUEUE_RECORDS, kind.name().toLowerCase(Locale.ROOT)));
         }
         for (Metric metric : readings.keySet()) {
-            gauges.put(metric, Meters.multiGauge(registry, metric));
+            gauges.put(metric, meters.series(metric));
         }
         meters.gauge(Metric.QUEUE_PARTITIONS, () -> partitions);
         meters.gauge(Metric.QUEUE_INCOMPLETE, () -> incomplete ? 1 : 0);
@@ -72,13 +70,13 @@ public final class QueueMetrics implements QueueEvents, CoordinatorEvents {
     public void onCensus(QueueCensus.Counts census) {
         partitions = census.partitions();
         incomplete = census.incomplete();
-        gauges.forEach((metric, gauge) -> gauge.register(
-                census.groups().stream().map(group -> row(metric, group)).toList(), true));
-    }
-
-    private MultiGauge.Row<Number> row(Metric metric, NamedTotals group) {
-        return MultiGauge.Row.of(
-                Tags.of("group", group.name()), readings.get(metric).applyAsLong(group.totals()));
+        gauges.forEach((metric, gauge) -> {
+            Map<List<String>, Long> values = new HashMap<>();
+            census.groups()
+                    .forEach(group -> values.put(
+                            List.of(group.name()), readings.get(metric).applyAsLong(group.totals())));
+            gauge.replace(values);
+        });
     }
 
     private long oldestSeconds(QueueTotals totals) {

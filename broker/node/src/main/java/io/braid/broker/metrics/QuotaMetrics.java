@@ -2,15 +2,12 @@ package io.braid.broker.metrics;
 
 import io.braid.broker.quota.QuotaLevel;
 import io.braid.broker.quota.QuotaListener;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -49,14 +46,14 @@ public final class QuotaMetrics implements QuotaListener {
 
     private final List<Stripe> stripes =
             Stream.generate(Stripe::new).limit(STRIPES).toList();
-    private final MultiGauge use;
-    private final MultiGauge limit;
-    private final MultiGauge throttled;
+    private final Meters.Series use;
+    private final Meters.Series limit;
+    private final Meters.Series throttled;
 
-    QuotaMetrics(MeterRegistry registry) {
-        use = Meters.multiGauge(registry, Metric.QUOTA_USE);
-        limit = Meters.multiGauge(registry, Metric.QUOTA_LIMIT);
-        throttled = Meters.multiGauge(registry, Metric.QUOTA_THROTTLED);
+    QuotaMetrics(Meters meters) {
+        use = meters.series(Metric.QUOTA_USE);
+        limit = meters.series(Metric.QUOTA_LIMIT);
+        throttled = meters.series(Metric.QUOTA_THROTTLED);
     }
 
     @Override
@@ -83,32 +80,23 @@ public final class QuotaMetrics implements QuotaListener {
                         one.getKey().limit()))
                 .toList();
         // A quota that changed during the interval appears twice, but a series can have only one value.
-        Map<Tags, QuotaLevel> shown = new HashMap<>();
+        Map<List<String>, Double> uses = new HashMap<>();
+        Map<List<String>, Double> limits = new HashMap<>();
         Stream.of(rates, levels).forEach(all -> all.stream()
                 .sorted(Comparator.comparingDouble((QuotaLevel one) -> one.used() / one.limit())
                         .reversed())
                 .limit(SHOWN)
-                .forEach(one -> shown.putIfAbsent(tags(one.holder(), one.quota()), one)));
-        Map<Tags, Double> waits = new HashMap<>();
-        waitsMs.forEach((rate, ms) -> waits.merge(tags(rate.holder(), rate.quota()), ms / SECOND_MS, Double::sum));
-
-        List<MultiGauge.Row<?>> uses = new ArrayList<>();
-        List<MultiGauge.Row<?>> limits = new ArrayList<>();
-        List<MultiGauge.Row<?>> throttles = new ArrayList<>();
-        shown.forEach((tags, level) -> {
-            uses.add(MultiGauge.Row.of(tags, level.used()));
-            limits.add(MultiGauge.Row.of(tags, level.limit()));
-        });
-        waits.entrySet().stream()
+                .forEach(one -> {
+                    uses.putIfAbsent(List.of(one.holder(), one.quota()), one.used());
+                    limits.putIfAbsent(List.of(one.holder(), one.quota()), one.limit());
+                }));
+        Map<List<String>, Double> waits = new HashMap<>();
+        waitsMs.forEach((rate, ms) -> waits.merge(List.of(rate.holder(), rate.quota()), ms / SECOND_MS, Double::sum));
+        use.replace(uses);
+        limit.replace(limits);
+        throttled.replace(waits.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .limit(SHOWN)
-                .forEach(one -> throttles.add(MultiGauge.Row.of(one.getKey(), one.getValue() / seconds)));
-        use.register(uses, true);
-        limit.register(limits, true);
-        throttled.register(throttles, true);
-    }
-
-    private static Tags tags(String holder, String quota) {
-        return Tags.of("holder", holder, "quota", quota);
+                .collect(Collectors.toMap(Map.Entry::getKey, one -> one.getValue() / seconds)));
     }
 }

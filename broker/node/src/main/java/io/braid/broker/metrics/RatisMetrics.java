@@ -1,6 +1,5 @@
 package io.braid.broker.metrics;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
@@ -27,10 +26,8 @@ final class RatisMetrics implements AutoCloseable {
     private final Consumer<RatisMetricRegistry> onRemoved = live::remove;
     private final MultiGauge rows;
 
-    RatisMetrics(MeterRegistry registry) {
-        rows = MultiGauge.builder(io.braid.broker.metrics.Metric.RATIS.meter())
-                .description(io.braid.broker.metrics.Metric.RATIS.doc())
-                .register(registry);
+    RatisMetrics(Meters meters) {
+        rows = meters.multiGauge(io.braid.broker.metrics.Metric.RATIS);
         MetricRegistries.global().addReporterRegistration(onCreated, onRemoved);
     }
 

@@ -4,16 +4,14 @@ import io.braid.broker.keys.KeyIndexer;
 import io.braid.broker.shard.StateCounters;
 import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.log.state.StateBudget;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Metrics for the cache of the state on disk, and for the writes that its budget delays or rejects. */
 public final class StateMetrics {
     private final Meters meters;
-    private final LongSupplier unverifiedLogs;
 
-    StateMetrics(Meters meters, LongSupplier unverifiedLogs) {
-        this.unverifiedLogs = unverifiedLogs;
+    StateMetrics(Meters meters) {
+
         this.meters = meters;
     }
 
@@ -41,18 +39,5 @@ public final class StateMetrics {
         meters.gauge(Metric.KEY_INDEX_BUILDING, () -> totals.get().building());
         meters.gauge(Metric.KEY_INDEX_BUILD_PERCENT, () -> totals.get().buildPercent());
         meters.gauge(Metric.KEY_INDEX_FAILING, () -> totals.get().failing());
-    }
-
-    /** Registers the numbers of erasures. Call once. */
-    public void bindReceipts(LongSupplier unfinished, LongSupplier overdue, LongSupplier tooSlow) {
-        meters.gauge(Metric.ERASURES_UNFINISHED, unfinished);
-        meters.gauge(Metric.ERASURES_OVERDUE, overdue);
-        meters.gauge(Metric.ERASURES_TOO_SLOW, tooSlow);
-    }
-
-    /** Registers the meter of elections without the last in-sync log. Call once. */
-    public void bindRecovery(LongSupplier missingLogElections) {
-        meters.counter(
-                Metric.MISSING_LOG_ELECTIONS, () -> missingLogElections.getAsLong() + unverifiedLogs.getAsLong());
     }
 }

@@ -1,27 +1,19 @@
 package io.braid.broker.metrics;
 
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
 
 /** The metrics of a node's topic files. Thread-safe. */
 public final class TopicFileMetrics {
-    private final Meters meters;
+
     private final LongAdder networkReads = new LongAdder();
     private final LongAdder shardReads = new LongAdder();
     private final LongAdder otherReads = new LongAdder();
 
     TopicFileMetrics(Meters meters) {
-        this.meters = meters;
+
         meters.counter(Metric.TOPIC_FILE_READS, networkReads::sum, "network");
         meters.counter(Metric.TOPIC_FILE_READS, shardReads::sum, "shard");
         meters.counter(Metric.TOPIC_FILE_READS, otherReads::sum, "other");
-    }
-
-    public void bind(LongSupplier files, LongSupplier fileBytes, LongSupplier cacheBytes, LongSupplier failures) {
-        meters.gauge(Metric.TOPIC_FILES, files);
-        meters.gauge(Metric.TOPIC_FILE_BYTES, fileBytes);
-        meters.gauge(Metric.TOPIC_CACHE_BYTES, cacheBytes);
-        meters.counter(Metric.TOPIC_FILE_FAILURES, failures::getAsLong);
     }
 
     /** Records a read by the calling thread. Event loops and shard threads should not wait for the disk. */

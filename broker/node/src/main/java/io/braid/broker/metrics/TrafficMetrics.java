@@ -1,9 +1,6 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.handler.TrafficListener;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -48,11 +45,11 @@ public final class TrafficMetrics implements TrafficListener {
 
     /** The traffic in one direction. */
     private static final class Flow {
-        final Tags direction;
+        final String direction;
         final List<Stripe> stripes = new ArrayList<>();
 
         Flow(String direction) {
-            this.direction = Tags.of("direction", direction);
+            this.direction = direction;
             for (int i = 0; i < STRIPES; i++) {
                 stripes.add(new Stripe());
             }
@@ -68,18 +65,18 @@ public final class TrafficMetrics implements TrafficListener {
     private final Flow out = new Flow("out");
     private final LongConsumer readBytes;
     private final RequestMetrics requests;
-    private final MultiGauge partitions;
-    private final MultiGauge shards;
+    private final Meters.Series partitions;
+    private final Meters.Series shards;
 
     /**
      * @param readBytes receives the size of every read
      * @param requests receives every error
      */
-    TrafficMetrics(MeterRegistry registry, LongConsumer readBytes, RequestMetrics requests) {
+    TrafficMetrics(Meters meters, LongConsumer readBytes, RequestMetrics requests) {
         this.readBytes = readBytes;
         this.requests = requests;
-        this.partitions = Meters.multiGauge(registry, Metric.HOT_PARTITION);
-        this.shards = Meters.multiGauge(registry, Metric.HOT_SHARD);
+        this.partitions = meters.series(Metric.HOT_PARTITION);
+        this.shards = meters.series(Metric.HOT_SHARD);
     }
 
     @Override
@@ -105,26 +102,24 @@ public final class TrafficMetrics implements TrafficListener {
      * @param names resolves topic names; deleted topics are omitted
      */
     public void publish(long nanos, Function<Uuid, Optional<String>> names) {
-        List<MultiGauge.Row<?>> partitionRows = new ArrayList<>();
-        List<MultiGauge.Row<?>> shardRows = new ArrayList<>();
+        Map<List<String>, Number> partitionRows = new HashMap<>();
+        Map<List<String>, Number> shardRows = new HashMap<>();
         for (Flow flow : List.of(in, out)) {
             Map<Partition, Long> byPartition = new HashMap<>();
             Map<Integer, Long> byShard = new HashMap<>();
             flow.stripes.forEach(stripe -> stripe.drain(byPartition, byShard));
             for (Map.Entry<Partition, Long> top : top(byPartition)) {
                 names.apply(top.getKey().topicId())
-                        .ifPresent(name -> partitionRows.add(MultiGauge.Row.of(
-                                flow.direction.and(
-                                        "topic", name, "partition", Integer.toString(top.getKey().partition)),
-                                perSecond(top.getValue(), nanos))));
+                        .ifPresent(name -> partitionRows.put(
+                                List.of(flow.direction, name, Integer.toString(top.getKey().partition)),
+                                perSecond(top.getValue(), nanos)));
             }
             for (Map.Entry<Integer, Long> top : top(byShard)) {
-                shardRows.add(MultiGauge.Row.of(
-                        flow.direction.and("shard", Integer.toString(top.getKey())), perSecond(top.getValue(), nanos)));
+                shardRows.put(List.of(flow.direction, top.getKey().toString()), perSecond(top.getValue(), nanos));
             }
         }
-        partitions.register(partitionRows, true);
-        shards.register(shardRows, true);
+        partitions.replace(partitionRows);
+        shards.replace(shardRows);
     }
 
     private static <K> List<Map.Entry<K, Long>> top(Map<K, Long> sums) {

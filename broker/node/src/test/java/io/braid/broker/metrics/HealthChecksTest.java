@@ -158,7 +158,7 @@ class HealthChecksTest {
             case "BraidOpenTransactionsNearLimit" -> use(Metric.OPEN_TRANSACTIONS, 81, Metric.OPEN_TRANSACTIONS_LIMIT);
             case "BraidShardsRecovering" -> meters.gauge(Metric.SHARDS_RECOVERING, () -> 1);
             case "BraidKeyIndexFails" -> meters.gauge(Metric.KEY_INDEX_FAILING, () -> 1);
-            case "BraidElectedWithoutLog" -> new StateMetrics(meters, () -> 0).bindRecovery(() -> 1);
+            case "BraidElectedWithoutLog" -> meters.bind(Metric.MISSING_LOG_ELECTIONS, () -> 1);
             case "BraidCommitsUnderReplicated" -> new TransactionMetrics(meters).bindShortfall(() -> 1);
             case "BraidShardDefect" -> meters.counter(Metric.SHARD_DEFECTS, () -> 1);
             case "BraidStateRebuilt" -> meters.counter(Metric.STATE_REBUILDS, () -> 1);
@@ -252,7 +252,7 @@ class HealthChecksTest {
         controller.apply(
                 new Command.CreateDelegationToken(new DelegationToken("t", "ann", "ann", List.of(), 0, 9, 9), 1));
         SecurityGaps gaps = new SecurityGaps(config, controller::image, () -> 0);
-        gaps.forEachKind((kind, count) -> new NodeGauges(meters).bind(NodeGauges.Labeled.SECURITY_GAPS, kind, count));
+        gaps.forEachKind((kind, count) -> meters.bind(Metric.SECURITY_GAPS, count, kind));
 
         assertThat(gaps.issues())
                 .extracting(HealthIssue::subject)

@@ -148,7 +148,7 @@ public class LiveMetricsRules {
             readChanges(metrics);
             unchanged.addAll(EnumSet.allOf(Metric.class));
 
-            bindGauges(production, metrics.gauges());
+            bindSources(production, metrics);
             for (Method accessor : NodeMetrics.class.getDeclaredMethods()) {
                 if (accessor.getReturnType().getSimpleName().endsWith("Metrics")) {
                     record(production, metrics, accessor.invoke(metrics));
@@ -164,26 +164,13 @@ public class LiveMetricsRules {
         assertThat(unchanged).as("metrics that production code never updates").isEmpty();
     }
 
-    private static void bindGauges(JavaClasses production, NodeGauges gauges) {
-        Arrays.stream(NodeGauges.Level.values())
-                .filter(level -> isUsed(production, level))
-                .forEach(level -> gauges.bind(level, () -> 7));
-        Arrays.stream(NodeGauges.Labeled.values())
-                .filter(depth -> isUsed(production, depth))
-                .forEach(depth -> gauges.bind(depth, "sample", () -> 7));
-        if (isCalled(
-                production.get(NodeGauges.class).getMethod("bindRejectedSessions", String.class, LongSupplier.class))) {
-            gauges.bindRejectedSessions("sample", () -> 7);
-        }
-        if (isCalled(
-                production.get(NodeGauges.class).getMethod("bindIncompleteReads", String.class, LongSupplier.class))) {
-            gauges.bindIncompleteReads("sample", () -> 7);
-        }
-        if (isCalled(production
-                .get(NodeGauges.class)
-                .getMethod("bindCertificates", String.class, String.class, LongSupplier.class))) {
-            gauges.bindCertificates("sample", "sample", () -> 7);
-        }
+    private static void bindSources(JavaClasses production, NodeMetrics metrics) {
+        Arrays.stream(Metric.values())
+                .filter(metric -> isUsed(production, metric))
+                .forEach(metric -> metrics.bind(
+                        metric,
+                        () -> 7,
+                        metric.tags().stream().map(tag -> "sample").toArray(String[]::new)));
     }
 
     private static boolean isUsed(JavaClasses production, Enum<?> gauge) {

@@ -47,13 +47,15 @@ final class MetricsPage {
         return switch (kind) {
             case COUNTER -> name + "_total";
             case TIMER -> name + "_seconds";
-            case GAUGE -> name;
+            case GAUGE, LEVEL -> name;
         };
     }
 
     private static void row(StringBuilder page, String name, Metric.Kind kind, String unit, List<String> tags) {
         page.append("| `").append(name).append("` | ");
-        page.append(kind.name().toLowerCase(Locale.ROOT))
+        page.append((kind == Metric.Kind.LEVEL ? Metric.Kind.GAUGE : kind)
+                        .name()
+                        .toLowerCase(Locale.ROOT))
                 .append(" | ")
                 .append(unit)
                 .append(" | ");

@@ -69,18 +69,32 @@ class MetricsPageTest {
         metrics.requests().requestCompleted(CONNECTION, produce, (short) 13, 100, 2_000_000, 3_000_000);
         metrics.traffic().rejected(ApiKeys.PRODUCE, Errors.NOT_LEADER_OR_FOLLOWER);
         metrics.log().onAppended(2, 1000, 30);
-        metrics.state().bindRecovery(() -> 0);
-        metrics.state().bindReceipts(() -> 0, () -> 0, () -> 0);
+
         metrics.state().bindKeyIndexes(() -> KeyIndexer.Totals.NONE);
         metrics.state().bind(new StateBudget(1 << 20), new StateCounters(), new OpenTransactionLimit());
-        for (NodeGauges.Labeled depth : NodeGauges.Labeled.values()) {
-            metrics.gauges().bind(depth, "0", () -> 7);
+        for (Metric metric : List.of(
+                Metric.SHARD_QUEUE,
+                Metric.EVENT_LOOP_QUEUE,
+                Metric.HANDSHAKES_WAITING,
+                Metric.PURGATORY,
+                Metric.SECURITY_GAPS,
+                Metric.DISK_FREE,
+                Metric.DISK_SLOW,
+                Metric.DISK_SIZE,
+                Metric.FETCH_INCOMPLETE,
+                Metric.FETCH_SESSIONS_REJECTED,
+                Metric.CERTIFICATE_REMAINING,
+                Metric.MISSING_LOG_ELECTIONS,
+                Metric.ERASURES_UNFINISHED,
+                Metric.ERASURES_OVERDUE,
+                Metric.ERASURES_TOO_SLOW,
+                Metric.TOPIC_FILES,
+                Metric.TOPIC_FILE_BYTES,
+                Metric.TOPIC_CACHE_BYTES,
+                Metric.TOPIC_FILE_FAILURES)) {
+            metrics.bind(metric, () -> 7, metric.tags().stream().map(tag -> "0").toArray(String[]::new));
         }
-        metrics.gauges().bindIncompleteReads("retention", () -> 0);
-        metrics.gauges().bindRejectedSessions("fetch.session.heap.percent", () -> 0);
-        metrics.gauges().bindCertificates("SSL", "ssl.keystore.location", () -> 0);
-        metrics.topicFiles().bind(() -> 0, () -> 0, () -> 0, () -> 0);
-        metrics.gauges().bind(NodeGauges.Level.TOPICS, () -> 12);
+        metrics.bind(Metric.TOPICS, () -> 12);
         metrics.traffic().produced(Uuid.ZERO_UUID, 0, 0, 100);
         metrics.traffic().publish(1, id -> Optional.of("t"));
         metrics.quotas().used("user=alice", "producer_byte_rate", 2, 1, 1000);
