@@ -19,7 +19,6 @@ public final class Timeline {
     private long added;
     private long steps;
     private long fingerprint = 17;
-    private RuntimeException failure;
 
     /** Microseconds since the start. */
     public long nowUs() {
@@ -48,9 +47,7 @@ public final class Timeline {
         steps++;
         mix(next.atUs * 31 + next.order);
         next.task.run();
-        if (failure != null) {
-            throw failure;
-        }
+
         return true;
     }
 

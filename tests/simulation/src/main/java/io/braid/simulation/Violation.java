@@ -7,8 +7,19 @@ public final class Violation extends RuntimeException {
     private final String invariant;
 
     public Violation(String invariant, String detail) {
-        super(invariant + ": " + detail);
+        this(invariant, detail, null);
+    }
+
+    public Violation(String invariant, String detail, Throwable cause) {
+        super(invariant + ": " + detail, cause);
         this.invariant = invariant;
+    }
+
+    /** Returns the failure itself if it is a violation, and otherwise reports it as an unexpected exception. */
+    public static Violation of(Throwable failure) {
+        return failure instanceof Violation violation
+                ? violation
+                : new Violation("nothing throws", failure.toString(), failure);
     }
 
     /** Returns the name of the invariant. */

@@ -199,7 +199,11 @@ final class SimFileProvider extends FileSystemProvider {
     @Override
     public <A extends BasicFileAttributes> A readAttributes(Path path, Class<A> type, LinkOption... options)
             throws IOException {
-        return type.cast(new Attributes(inode(path)));
+        Inode inode = inode(path);
+        long size = inode instanceof SimFile file ? file.size() : 0;
+        boolean directory = inode instanceof SimDirectory;
+        FileTime never = FileTime.fromMillis(0);
+        return type.cast(new Attributes(inode, size, !directory, directory, false, false, never, never, never));
     }
 
     @Override
@@ -239,50 +243,15 @@ final class SimFileProvider extends FileSystemProvider {
         throw new UnsupportedOperationException();
     }
 
-    private record Attributes(Inode inode) implements BasicFileAttributes {
-        @Override
-        public Object fileKey() {
-            return inode;
-        }
-
-        @Override
-        public long size() {
-            return inode instanceof SimFile file ? file.size() : 0;
-        }
-
-        @Override
-        public boolean isRegularFile() {
-            return inode instanceof SimFile;
-        }
-
-        @Override
-        public boolean isDirectory() {
-            return inode instanceof SimDirectory;
-        }
-
-        @Override
-        public boolean isSymbolicLink() {
-            return false;
-        }
-
-        @Override
-        public boolean isOther() {
-            return false;
-        }
-
-        @Override
-        public FileTime creationTime() {
-            return FileTime.fromMillis(0);
-        }
-
-        @Override
-        public FileTime lastModifiedTime() {
-            return creationTime();
-        }
-
-        @Override
-        public FileTime lastAccessTime() {
-            return creationTime();
-        }
-    }
+    private record Attributes(
+            Object fileKey,
+            long size,
+            boolean isRegularFile,
+            boolean isDirectory,
+            boolean isSymbolicLink,
+            boolean isOther,
+            FileTime creationTime,
+            FileTime lastModifiedTime,
+            FileTime lastAccessTime)
+            implements BasicFileAttributes {}
 }

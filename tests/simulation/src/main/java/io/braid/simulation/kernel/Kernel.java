@@ -86,16 +86,10 @@ public final class Kernel {
 
     /** Ends the run with a violation, even if the caller's code swallows exceptions. */
     public void fail(Throwable cause) {
-        if (ending) {
-            return;
+        if (!ending) {
+            violation = Violation.of(cause);
+            end();
         }
-        if (cause instanceof Violation violated) {
-            violation = violated;
-        } else {
-            violation = new Violation("nothing throws", cause.toString());
-            violation.initCause(cause);
-        }
-        end();
     }
 
     private void end() {

@@ -180,7 +180,7 @@ final class LogProcess {
     /** Returns whether a broker would take the log offline. Throws if no injected fault explains the failure. */
     private boolean mustStop(Exception thrown) {
         if (events.corruption != null && promises.damage == Promises.Damage.NONE) {
-            throw violation("only corrupt files are reported", events.corruption, thrown);
+            throw new Violation("only corrupt files are reported", events.corruption, thrown);
         }
         Throwable problem = events.failure == null || thrown instanceof Violation ? thrown : events.failure;
         if (problem == null) {
@@ -192,7 +192,7 @@ final class LogProcess {
         }
         if (problem instanceof LogFullException || causedBy(problem, "No space left")) {
             if (events.failure != null) {
-                throw violation("a full disk does not fail the directory", problem.toString(), problem);
+                throw new Violation("a full disk does not fail the directory", problem.toString(), problem);
             }
             run.tally().count("operations without space");
             return false;
@@ -209,20 +209,12 @@ final class LogProcess {
             run.tally().count("lookups in corrupt indexes");
             return false;
         }
-        throw problem instanceof Violation violation
-                ? violation
-                : violation("nothing throws", problem.toString(), problem);
+        throw Violation.of(problem);
     }
 
     private static boolean causedBy(Throwable problem, String message) {
         return problem != null
                 && (String.valueOf(problem.getMessage()).contains(message) || causedBy(problem.getCause(), message));
-    }
-
-    private static Violation violation(String invariant, String detail, Throwable cause) {
-        Violation violation = new Violation(invariant, detail);
-        violation.initCause(cause);
-        return violation;
     }
 
     private void closeAfterFailure() {

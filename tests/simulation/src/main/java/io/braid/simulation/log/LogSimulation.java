@@ -81,11 +81,8 @@ public final class LogSimulation {
                 tick();
             }
             heal();
-        } catch (Violation e) {
-            violation = e;
         } catch (RuntimeException e) {
-            violation = new Violation("nothing throws", e.toString());
-            violation.initCause(e);
+            violation = Violation.of(e);
         }
         return new Outcome(
                 run.seed(),

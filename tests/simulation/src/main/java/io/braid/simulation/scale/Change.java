@@ -6,60 +6,26 @@ import io.braid.image.MetadataRecord;
 import io.braid.quorum.message.RecordBatch;
 import java.util.List;
 
-/** An applied command and its effects. Immutable as long as callers do not modify {@link #delta}. */
-final class Change {
-    private final Command command;
-    private final int entryBytes;
-    private final Measured applying;
-    private final ClusterImage before;
-    private final ClusterImage after;
-    private final List<MetadataRecord> records;
-    private final byte[] delta;
+/**
+ * An applied command and its effects. Immutable as long as callers do not modify {@code delta}.
+ *
+ * @param entryBytes the size of the Raft entry
+ * @param applying the cost of applying the command
+ * @param delta the records in the encoding that brokers receive
+ */
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
+record Change(
+        Command command,
+        int entryBytes,
+        Measured applying,
+        ClusterImage before,
+        ClusterImage after,
+        List<MetadataRecord> records,
+        byte[] delta) {
 
-    Change(
-            Command command,
-            int entryBytes,
-            Measured applying,
-            ClusterImage before,
-            ClusterImage after,
-            List<MetadataRecord> records) {
-        this.command = command;
-        this.entryBytes = entryBytes;
-        this.applying = applying;
-        this.before = before;
-        this.after = after;
-        this.records = List.copyOf(records);
-        this.delta = new RecordBatch(before.version(), after.version(), records).encode();
-    }
-
-    Command command() {
-        return command;
-    }
-
-    /** The size of the Raft entry. */
-    int entryBytes() {
-        return entryBytes;
-    }
-
-    /** The cost of applying the command. */
-    Measured applying() {
-        return applying;
-    }
-
-    ClusterImage before() {
-        return before;
-    }
-
-    ClusterImage after() {
-        return after;
-    }
-
-    List<MetadataRecord> records() {
-        return records;
-    }
-
-    /** The records in the encoding that brokers receive. */
-    byte[] delta() {
-        return delta;
+    /** Decodes and applies the delta, as a broker does. */
+    ClusterImage applyTo(ClusterImage image) {
+        RecordBatch batch = RecordBatch.decode(delta);
+        return image.apply(batch.version(), batch.records());
     }
 }

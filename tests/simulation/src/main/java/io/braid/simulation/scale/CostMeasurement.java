@@ -3,14 +3,13 @@ package io.braid.simulation.scale;
 import io.braid.broker.metadata.WatchHistory;
 import io.braid.client.routing.RoutingTable;
 import io.braid.controller.Command;
-import io.braid.image.ClusterImage;
 import io.braid.quorum.MetadataFeed;
 import io.braid.quorum.message.FetchMetadataResponse;
-import io.braid.quorum.message.RecordBatch;
 import io.braid.quorum.message.VendorResponse.Leader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Measures the {@link Costs} of the production code at a cluster size, using a change of one metadata record and a
@@ -26,9 +25,9 @@ final class CostMeasurement {
 
     CostMeasurement(Metadata metadata, Population population) {
         this.metadata = metadata;
-        this.subscription = population.kind(0);
-        this.small = applied(allocation(metadata));
-        this.large = applied(fencing(metadata));
+        this.subscription = population.kinds().get(0);
+        this.small = applied(new Command.AllocateProducerIds(0, metadata.epoch(0)));
+        this.large = applied(new Command.FenceBroker(0, metadata.epoch(0)));
     }
 
     private Change applied(Command command) {
@@ -37,20 +36,10 @@ final class CostMeasurement {
         return fork.takeChanges().get(0);
     }
 
-    private static Command allocation(Metadata metadata) {
-        return new Command.AllocateProducerIds(
-                0, metadata.image().broker(0).orElseThrow().epoch());
-    }
-
-    private static Command fencing(Metadata metadata) {
-        return new Command.FenceBroker(
-                0, metadata.image().broker(0).orElseThrow().epoch());
-    }
-
     Costs measure() {
         int few = small.records().size();
         int many = large.records().size();
-        ByteBuffer first = WatchedTopics.respond(subscription.firstRequest(), metadata.image(), Optional.empty());
+        ByteBuffer first = firstResponse();
         ByteBuffer update = brokerLossResponse();
         RoutingTable table = subscription.tableOf(metadata.image());
         return new Costs(
@@ -65,18 +54,12 @@ final class CostMeasurement {
                 Costs.Linear.through(small.delta().length, encode(small), large.delta().length, encode(large)),
                 Costs.Linear.through(few, apply(small), many, apply(large)),
                 Costs.Linear.through(few, difference(small), many, difference(large)),
-                Costs.Linear.through(
-                        0,
-                        0,
-                        first.remaining(),
-                        Measured.of(REPETITIONS, this::firstResponse).ns()),
+                Costs.Linear.through(0, 0, first.remaining(), ns(this::firstResponse)),
                 Costs.Linear.through(
                         update.remaining(),
-                        Measured.of(REPETITIONS, () -> WatchedTopics.apply(table, update))
-                                .ns(),
+                        ns(() -> WatchedTopics.apply(table, update)),
                         first.remaining(),
-                        Measured.of(REPETITIONS, () -> WatchedTopics.apply(RoutingTable.EMPTY, first))
-                                .ns()),
+                        ns(() -> WatchedTopics.apply(RoutingTable.EMPTY, first))),
                 Costs.STATED.heartbeatNs());
     }
 
@@ -84,28 +67,20 @@ final class CostMeasurement {
         MetadataFeed feed = new MetadataFeed();
         feed.replace(large.before());
         feed.add(large.before(), large.after(), large.records());
-        return Measured.of(REPETITIONS, () -> feed.after(large.before().version(), 8 << 20))
-                .ns();
+        return ns(() -> feed.after(large.before().version(), 8 << 20));
     }
 
     private static long encode(Change change) {
         List<byte[]> batches = List.of(change.delta());
-        return Measured.of(REPETITIONS, () -> WatchedTopics.encode(FetchMetadataResponse.of(batches, Leader.UNKNOWN)))
-                .ns();
+        return ns(() -> WatchedTopics.encode(FetchMetadataResponse.of(batches, Leader.UNKNOWN)));
     }
 
     private static long apply(Change change) {
-        ClusterImage before = change.before();
-        return Measured.of(REPETITIONS, () -> {
-                    RecordBatch batch = RecordBatch.decode(change.delta());
-                    return before.apply(batch.version(), batch.records());
-                })
-                .ns();
+        return ns(() -> change.applyTo(change.before()));
     }
 
     private static long difference(Change change) {
-        return Measured.of(REPETITIONS, () -> WatchHistory.between(change.before(), change.after()))
-                .ns();
+        return ns(() -> WatchHistory.between(change.before(), change.after()));
     }
 
     private ByteBuffer firstResponse() {
@@ -118,5 +93,9 @@ final class CostMeasurement {
                 subscription.request(large.before().version()),
                 large.after(),
                 Optional.of(WatchHistory.between(large.before(), large.after())));
+    }
+
+    private static long ns(Supplier<?> operation) {
+        return Measured.of(REPETITIONS, operation::get).ns();
     }
 }

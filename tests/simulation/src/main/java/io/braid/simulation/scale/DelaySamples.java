@@ -1,32 +1,28 @@
 package io.braid.simulation.scale;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** Samples of a delay, and their percentiles. Mutable. */
 final class DelaySamples {
-    private long[] samplesNs = new long[64];
-    private int count;
+    private final List<Long> samplesNs = new ArrayList<>();
 
     void add(long ns) {
-        if (count == samplesNs.length) {
-            samplesNs = Arrays.copyOf(samplesNs, 2 * count);
-        }
-        samplesNs[count++] = ns;
+        samplesNs.add(ns);
     }
 
     int count() {
-        return count;
+        return samplesNs.size();
     }
 
     /** Returns a quantile in milliseconds, or 0 if there are no samples. */
     double ms(double share) {
-        if (count == 0) {
+        if (samplesNs.isEmpty()) {
             return 0;
         }
-        long[] sorted = Arrays.copyOf(samplesNs, count);
-        Arrays.sort(sorted);
-        return ResultFields.rounded(sorted[(int) Math.max(0, Math.ceil(share * count) - 1)] / 1e6);
+        samplesNs.sort(null);
+        return ResultFields.rounded(samplesNs.get((int) Math.max(0, Math.ceil(share * count()) - 1)) / 1e6);
     }
 
     /** @param of the prefix of the field names */

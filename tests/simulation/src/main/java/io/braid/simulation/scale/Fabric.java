@@ -8,26 +8,16 @@ import io.braid.simulation.Timeline;
  * transmission time at both ends.
  */
 final class Fabric {
-    private static final int RARE = 100;
-    private static final int RARE_FACTOR = 10;
 
     private final Timeline timeline = new Timeline();
-    private final LinkModel links;
-    private final SeededRandom chance;
-    private final Costs costs;
 
-    Fabric(LinkModel links, SeededRandom chance, Costs costs) {
-        this.links = links;
+    final SeededRandom chance;
+    final Costs costs;
+
+    Fabric(SeededRandom chance, Costs costs) {
+
         this.chance = chance;
         this.costs = costs;
-    }
-
-    Costs costs() {
-        return costs;
-    }
-
-    SeededRandom chance() {
-        return chance;
     }
 
     long nowNs() {
@@ -46,25 +36,17 @@ final class Fabric {
     /** Sends a message. {@code onArrival} runs after the receiver's network thread has processed it. */
     void send(Host from, Host to, long bytes, Runnable onArrival) {
         from.work(Host.Worker.NETWORK, nowNs(), costs.messageNs());
-        long left = from.send(nowNs(), bytes, links) - links.wireNs(bytes);
+        long left = from.send(nowNs(), bytes) - LinkModel.wireNs(bytes);
         at(
-                left + latencyNs(from, to),
+                left + LinkModel.latencyNs(from, to, chance),
                 () -> at(
-                        to.receive(nowNs(), bytes, links),
-                        () -> work(to, Host.Worker.NETWORK, costs.messageNs(), onArrival)));
+                        to.receive(nowNs(), bytes), () -> work(to, Host.Worker.NETWORK, costs.messageNs(), onArrival)));
     }
 
     /** Sends a message that never arrives. */
     void lose(Host from, long bytes) {
         from.work(Host.Worker.NETWORK, nowNs(), costs.messageNs());
-        from.send(nowNs(), bytes, links);
-    }
-
-    private long latencyNs(Host from, Host to) {
-        boolean near = from.rack() >= 0 && from.rack() == to.rack();
-        long least = (near ? links.sameRackUs() : links.otherRackUs()) * 1_000;
-        long factor = chance.oneIn(RARE) ? RARE_FACTOR : 1;
-        return factor * (least + chance.between(0, least * links.jitterPercent() / 100));
+        from.send(nowNs(), bytes);
     }
 
     /** Runs the next event. Returns false if there is none. */

@@ -10,30 +10,18 @@ import java.util.List;
  * the newer images.
  */
 final class Follower {
-    private final int id;
-    private final Host host;
+    final int id;
+    final Host host;
     private final Propagation world;
     private final WatchHistory history = new WatchHistory();
     private final List<Watcher> waiting = new ArrayList<>();
-    private ClusterImage image;
+    ClusterImage image;
 
     Follower(int id, Host host, Propagation world, ClusterImage image) {
         this.id = id;
         this.host = host;
         this.world = world;
         this.image = image;
-    }
-
-    int id() {
-        return id;
-    }
-
-    Host host() {
-        return host;
-    }
-
-    ClusterImage image() {
-        return image;
     }
 
     /** Installs a newly built image and notifies the clients whose topics it affects. */
@@ -43,13 +31,13 @@ final class Follower {
         history.add(before, next, difference);
         image = next;
         world.onReached(before.version(), next.version());
-        Fabric fabric = world.fabric();
-        fabric.work(host, Host.Worker.METADATA, fabric.costs().difference().of(records), () -> {
+        Fabric fabric = world.fabric;
+        fabric.work(host, Host.Worker.METADATA, fabric.costs.difference().of(records), () -> {
             List<Watcher> waited = new ArrayList<>(waiting);
             waiting.clear();
             for (Watcher watcher : waited) {
-                boolean behind = watcher.table().version() < next.version();
-                if (behind && world.concerns(watcher.subscription(), difference, before, next)) {
+                boolean behind = watcher.table.version() < next.version();
+                if (behind && world.concerns(watcher.subscription, difference, before, next)) {
                     notifyWatcher(watcher, before.version());
                 } else {
                     waiting.add(watcher);
@@ -65,7 +53,7 @@ final class Follower {
 
     /** Handles a watch request: responds immediately if there is an update, otherwise parks the request. */
     void onWatch(Watcher watcher) {
-        long after = watcher.table().version();
+        long after = watcher.table.version();
         if (after < image.version() && concerned(watcher, after)) {
             notifyWatcher(watcher, after);
         } else {
@@ -76,17 +64,17 @@ final class Follower {
     private boolean concerned(Watcher watcher, long after) {
         WatchHistory.State state = history.since(after, image);
         return state.difference().isEmpty()
-                || watcher.subscription().concernedBy(state.difference().get(), image);
+                || watcher.subscription.concernedBy(state.difference().get(), image);
     }
 
     private void notifyWatcher(Watcher watcher, long afterVersion) {
         ClusterImage current = image;
         Propagation.Update update = world.updates(watcher, current, history);
-        Fabric fabric = world.fabric();
+        Fabric fabric = world.fabric;
         fabric.work(
                 host,
                 Host.Worker.NETWORK,
-                fabric.costs().watch().of(update.bytes()),
-                () -> fabric.send(host, watcher.host(), update.bytes(), () -> watcher.onUpdate(update, afterVersion)));
+                fabric.costs.watch().of(update.bytes()),
+                () -> fabric.send(host, watcher.host, update.bytes(), () -> watcher.onUpdate(update, afterVersion)));
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.simulation.scale;
 
 import io.braid.image.ClusterImage;
-import io.braid.quorum.message.RecordBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +45,7 @@ final class GossipDissemination implements Dissemination {
 
         Peer(Follower follower) {
             this.follower = follower;
-            this.queued = follower.image().version();
+            this.queued = follower.image.version();
         }
 
         boolean has(Change change) {
@@ -60,12 +59,12 @@ final class GossipDissemination implements Dissemination {
         this.fanOut = fanOut;
         this.images = new SharedResults<>(sharing);
         this.leaderImage = world.before();
-        for (Follower follower : world.followers()) {
+        for (Follower follower : world.followers) {
             Peer peer = new Peer(follower);
             peers.add(peer);
-            running.put(follower.id(), peer);
-            long first = world.fabric().chance().between(0, ANTI_ENTROPY_NS);
-            world.fabric().at(first, () -> antiEntropy(peer));
+            running.put(follower.id, peer);
+            long first = world.fabric.chance.between(0, ANTI_ENTROPY_NS);
+            world.fabric.at(first, () -> antiEntropy(peer));
         }
     }
 
@@ -79,7 +78,7 @@ final class GossipDissemination implements Dissemination {
         committed.add(change);
         leaderImage = change.after();
         for (int i = 0; i < fanOut; i++) {
-            send(world.leader(), pick(leaderImage, -1), change, 1);
+            send(world.leader, pick(leaderImage, -1), change, 1);
         }
     }
 
@@ -90,10 +89,10 @@ final class GossipDissemination implements Dissemination {
         peerBytes += bytes;
         if (peer == null) {
             lostMessages++;
-            world.fabric().lose(from, bytes);
+            world.fabric.lose(from, bytes);
             return;
         }
-        world.fabric().send(from, peer.follower.host(), bytes, () -> onGossip(peer, change, hops));
+        world.fabric.send(from, peer.follower.host, bytes, () -> onGossip(peer, change, hops));
     }
 
     private void onGossip(Peer peer, Change change, int hops) {
@@ -105,7 +104,7 @@ final class GossipDissemination implements Dissemination {
         maxHops = Math.max(maxHops, hops);
         Follower follower = peer.follower;
         for (int i = 0; i < fanOut; i++) {
-            send(follower.host(), pick(follower.image(), follower.id()), change, hops + 1);
+            send(follower.host, pick(follower.image, follower.id), change, hops + 1);
         }
         enqueue(peer, change);
     }
@@ -117,20 +116,16 @@ final class GossipDissemination implements Dissemination {
             Change applied = next;
             peer.queued = next.after().version();
             int records = next.records().size();
-            world.fabric()
-                    .work(
-                            peer.follower.host(),
-                            Host.Worker.METADATA,
-                            world.fabric().costs().apply().of(records),
-                            () -> peer.follower.advance(apply(peer.follower.image(), applied), records));
+            world.fabric.work(
+                    peer.follower.host,
+                    Host.Worker.METADATA,
+                    world.fabric.costs.apply().of(records),
+                    () -> peer.follower.advance(apply(peer.follower.image, applied), records));
         }
     }
 
     private ClusterImage apply(ClusterImage have, Change change) {
-        return images.get(have.version(), () -> {
-            RecordBatch batch = RecordBatch.decode(change.delta());
-            return have.apply(batch.version(), batch.records());
-        });
+        return images.get(have.version(), () -> change.applyTo(have));
     }
 
     private void antiEntropy(Peer peer) {
@@ -138,30 +133,26 @@ final class GossipDissemination implements Dissemination {
             return;
         }
         int brokers = world.brokers();
-        if (world.fabric().chance().below(brokers + 1) == brokers) {
-            requestRepair(peer, world.leader(), () -> leaderImage.version());
+        if (world.fabric.chance.below(brokers + 1) == brokers) {
+            requestRepair(peer, world.leader, () -> leaderImage.version());
         } else {
-            Peer other = running.get(pick(peer.follower.image(), peer.follower.id()));
+            Peer other = running.get(pick(peer.follower.image, peer.follower.id));
             if (other != null) {
-                requestRepair(peer, other.follower.host(), () -> other.queued);
+                requestRepair(peer, other.follower.host, () -> other.queued);
             }
         }
-        world.fabric().at(world.fabric().nowNs() + ANTI_ENTROPY_NS, () -> antiEntropy(peer));
+        world.fabric.at(world.fabric.nowNs() + ANTI_ENTROPY_NS, () -> antiEntropy(peer));
     }
 
     private void requestRepair(Peer peer, Host source, LongSupplier newest) {
-        Host requester = peer.follower.host();
+        Host requester = peer.follower.host;
         long has = peer.queued;
-        world.fabric().send(requester, source, DIGEST_BYTES, () -> {
+        world.fabric.send(requester, source, DIGEST_BYTES, () -> {
             for (Change change : committed) {
                 if (change.before().version() >= has && change.after().version() <= newest.getAsLong()) {
                     repairs++;
-                    world.fabric()
-                            .send(
-                                    source,
-                                    requester,
-                                    change.delta().length + HEADER_BYTES,
-                                    () -> onRepair(peer, change));
+                    world.fabric.send(
+                            source, requester, change.delta().length + HEADER_BYTES, () -> onRepair(peer, change));
                 }
             }
         });
@@ -180,7 +171,7 @@ final class GossipDissemination implements Dissemination {
         int brokers = world.brokers();
         int picked = butNot;
         for (int i = 0; i < TRIES && (picked == butNot || isFenced(image, picked)); i++) {
-            picked = world.fabric().chance().below(brokers);
+            picked = world.fabric.chance.below(brokers);
         }
         return picked;
     }

@@ -15,7 +15,6 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
-import io.braid.image.TopicImage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -26,14 +25,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Runs the production balancer and metadata state machine in virtual time. The brokers are a model: they report a given
  * load with noise, and take time to copy data. Owned by one thread.
  */
-final class LoadedCluster {
+class LoadedCluster {
     private static final long COPY_BYTES_PER_MS = 100_000;
 
     final Metadata metadata;
@@ -57,51 +55,20 @@ final class LoadedCluster {
     long nowMs;
     long lastMoveMs;
     Round latest;
+    AutoBalancer balancer = new AutoBalancer(0);
 
-    private final ClusterSize size;
     private final Random random;
     /** The completion time of each copy, by shard id or hot partition. */
     private final Map<Object, Long> copies = new HashMap<>();
 
-    private AutoBalancer balancer = new AutoBalancer(0);
-    private int incarnations = 1;
-
     LoadedCluster(ClusterSize size, Random random) {
-        this.size = size;
+
         this.random = random;
         this.metadata = SizedCluster.create(size);
     }
 
     ClusterImage image() {
         return metadata.image();
-    }
-
-    /** Makes partitions of a topic hot that share a shard with the given one, as far as there are enough. */
-    void heat(TopicImage topic, int first, int count, long load, long bytes) {
-        IntStream.range(first, topic.partitionCount())
-                .filter(partition -> topic.shardOf(partition) == topic.shardOf(first))
-                .limit(count)
-                .forEach(partition -> hot.add(new HotPartition(topic.id(), partition, load, bytes)));
-    }
-
-    void start(int broker) {
-        long clean = image().broker(broker).map(BrokerImage::epoch).orElse(-1L);
-        long epoch = metadata.apply(SizedCluster.registration(broker, size, ++incarnations, clean))
-                .value();
-        metadata.apply(new Command.UnfenceBroker(broker, epoch));
-    }
-
-    void stop(int broker) {
-        metadata.apply(new Command.FenceBroker(broker, broker(broker).epoch()));
-    }
-
-    void failOverController() {
-        balancer = new AutoBalancer(nowMs);
-    }
-
-    void moveManually(Command command) {
-        balancer.onManualMove(command, settings, nowMs);
-        metadata.apply(command);
     }
 
     /** Advances the time, and returns the balancer's moves. Throws if the controller rejects one. */
@@ -189,7 +156,7 @@ final class LoadedCluster {
                 && isCopied(shard.id(), shard.moving() ? load(shard).bytes() : 0)) {
             metadata.apply(new Command.AlterShard(
                     shard.leader(),
-                    broker(shard.leader()).epoch(),
+                    metadata.epoch(shard.leader()),
                     shard.id(),
                     shard.leaderEpoch(),
                     shard.version(),

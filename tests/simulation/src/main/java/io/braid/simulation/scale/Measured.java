@@ -27,13 +27,17 @@ record Measured(long ns, long allocatedBytes) {
         return ns / 1e3;
     }
 
-    static Measured of(int repetitions, Supplier<?> operation) {
+    interface Operation<E extends Exception> {
+        Object run() throws E;
+    }
+
+    static <E extends Exception> Measured of(int repetitions, Operation<E> operation) throws E {
         long[] times = new long[repetitions];
         long least = Long.MAX_VALUE;
         for (int i = -WARM_UP; i < repetitions; i++) {
             long allocated = THREADS.getCurrentThreadAllocatedBytes();
             long started = THREADS.getCurrentThreadCpuTime();
-            sink = operation.get();
+            sink = operation.run();
             long took = THREADS.getCurrentThreadCpuTime() - started;
             least = Math.min(least, THREADS.getCurrentThreadAllocatedBytes() - allocated);
             if (i >= 0) {

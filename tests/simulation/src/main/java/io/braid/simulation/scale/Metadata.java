@@ -7,6 +7,8 @@ import io.braid.controller.Proposal;
 import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
+import io.braid.image.MetadataRecord;
+import io.braid.quorum.message.RecordBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,23 +22,17 @@ import org.apache.kafka.common.protocol.Errors;
 final class Metadata {
     private static final Uuid CLIENT = new Uuid(8, 6);
 
-    private MetadataState state;
+    private MetadataState state = MetadataState.EMPTY;
     private long index;
     private long sequence;
     private List<Change> changes = new ArrayList<>();
 
-    Metadata() {
-        this(MetadataState.EMPTY, 0, 0);
-    }
-
-    private Metadata(MetadataState state, long index, long sequence) {
-        this.state = state;
-        this.index = index;
-        this.sequence = sequence;
-    }
-
     Metadata fork() {
-        return new Metadata(state, index, sequence);
+        Metadata fork = new Metadata();
+        fork.state = state;
+        fork.index = index;
+        fork.sequence = sequence;
+        return fork;
     }
 
     MetadataState state() {
@@ -69,14 +65,27 @@ final class Metadata {
             throw new IllegalStateException(
                     command.getClass().getSimpleName() + " was rejected: " + result.message() + rejected);
         }
-        if (!applied[0].records().isEmpty()) {
-            changes.add(new Change(command, entry.length, cost, before.image(), state.image(), applied[0].records()));
+        List<MetadataRecord> records = applied[0].records();
+        if (!records.isEmpty()) {
+            byte[] delta = new RecordBatch(before.image().version(), image().version(), records).encode();
+            changes.add(new Change(command, entry.length, cost, before.image(), image(), List.copyOf(records), delta));
         }
         return result;
     }
 
     private Proposal next(Command command) {
         return new Proposal(new RequestId(CLIENT, sequence, sequence), command);
+    }
+
+    /** Returns the current epoch of a broker. */
+    long epoch(int broker) {
+        return image().broker(broker).orElseThrow().epoch();
+    }
+
+    /** Registers and unfences a broker. */
+    void start(Command.RegisterBroker registration) {
+        apply(registration);
+        apply(new Command.UnfenceBroker(registration.brokerId(), epoch(registration.brokerId())));
     }
 
     /** Measures the cost of applying the command, without changing the state. */

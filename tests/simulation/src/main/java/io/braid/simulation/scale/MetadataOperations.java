@@ -4,7 +4,6 @@ import io.braid.controller.Command;
 import io.braid.controller.Command.InSyncChange;
 import io.braid.controller.Command.InSyncReplica;
 import io.braid.controller.LeaderBalance;
-import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.TreeMap;
  */
 final class MetadataOperations {
     private final Metadata metadata;
-    private final ClusterSize size;
+    final ClusterSize size;
     private int incarnations = 1;
 
     MetadataOperations(Metadata metadata, ClusterSize size) {
@@ -25,20 +24,15 @@ final class MetadataOperations {
         this.size = size;
     }
 
-    ClusterSize size() {
-        return size;
-    }
-
     /** Fences a broker, as after a session expiry or a controlled shutdown. */
     void fence(int broker) {
-        metadata.apply(new Command.FenceBroker(broker, epoch(broker)));
+        metadata.apply(new Command.FenceBroker(broker, metadata.epoch(broker)));
     }
 
     /** Restarts a fenced broker and adds it to every ISR, with one command per leader. Then balances the leaders. */
     void restart(int broker, boolean cleanShutdown) {
-        long clean = cleanShutdown ? epoch(broker) : -1;
-        metadata.apply(SizedCluster.registration(broker, size, ++incarnations, clean));
-        metadata.apply(new Command.UnfenceBroker(broker, epoch(broker)));
+        long clean = cleanShutdown ? metadata.epoch(broker) : -1;
+        metadata.start(SizedCluster.registration(broker, size, ++incarnations, clean));
         Map<Integer, List<InSyncChange>> byLeader = new TreeMap<>();
         for (ShardImage shard : metadata.image().shards()) {
             if (shard.replicas().contains(broker) && !shard.isr().contains(broker)) {
@@ -46,23 +40,19 @@ final class MetadataOperations {
                         .add(expandIsr(broker, shard));
             }
         }
-        byLeader.forEach((leader, changes) -> metadata.apply(new Command.AlterShards(leader, epoch(leader), changes)));
+        byLeader.forEach(
+                (leader, changes) -> metadata.apply(new Command.AlterShards(leader, metadata.epoch(leader), changes)));
         LeaderBalance.due(metadata.image()).ifPresent(metadata::apply);
     }
 
     private InSyncChange expandIsr(int broker, ShardImage shard) {
         List<InSyncReplica> members = new ArrayList<>();
-        shard.isr().forEach(id -> members.add(new InSyncReplica(id, epoch(id))));
-        members.add(new InSyncReplica(broker, epoch(broker)));
+        shard.isr().forEach(id -> members.add(new InSyncReplica(id, metadata.epoch(id))));
+        members.add(new InSyncReplica(broker, metadata.epoch(broker)));
         return new InSyncChange(shard.id(), shard.leaderEpoch(), shard.version(), members);
     }
 
     void create(String family, int topics, int partitions) {
         metadata.apply(SizedCluster.creation(size, family, 0, topics, partitions));
-    }
-
-    private long epoch(int broker) {
-        ClusterImage image = metadata.image();
-        return image.broker(broker).orElseThrow().epoch();
     }
 }

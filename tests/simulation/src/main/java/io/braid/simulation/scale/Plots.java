@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /** Plots series on log-log axes as SVG and PNG. Works without a display. */
 final class Plots {
@@ -18,19 +17,21 @@ final class Plots {
         this.directory = directory;
     }
 
-    /** One curve. Points with a zero coordinate are omitted, because the axes are logarithmic. */
-    record Curve(String name, List<Double> x, List<Double> y) {}
+    /** One field of some result lines. Points with a zero coordinate are omitted, because the axes are logarithmic. */
+    record Curve(String name, ResultLines lines, String field) {}
 
     /** Returns the file names of the plots in drawing order, without extensions. */
     List<String> names() {
         return names;
     }
 
-    void draw(String name, String title, String xTitle, String yTitle, List<Curve> curves) throws IOException {
+    /** Plots the curves over the series that varies {@code dimension}. */
+    void draw(String name, String title, String dimension, String yTitle, Curve... curves) throws IOException {
         List<Plot.Series> series = new ArrayList<>();
         for (Curve curve : curves) {
-            List<Plot.Point> points = IntStream.range(0, curve.x().size())
-                    .mapToObj(i -> new Plot.Point(curve.x().get(i), curve.y().get(i)))
+            List<Plot.Point> points = curve.lines().where("series", dimension).all().stream()
+                    .map(line -> new Plot.Point(
+                            ResultLines.number(line, dimension), ResultLines.number(line, curve.field())))
                     .filter(point -> point.x() > 0 && point.y() > 0)
                     .toList();
             if (!points.isEmpty()) {
@@ -40,7 +41,8 @@ final class Plots {
         if (!series.isEmpty()) {
             names.add(name);
             PlotFiles.write(
-                    new Plot(name, title, new Plot.Axis(xTitle, true), new Plot.Axis(yTitle, true), series), directory);
+                    new Plot(name, title, new Plot.Axis(dimension, true), new Plot.Axis(yTitle, true), series),
+                    directory);
         }
     }
 }

@@ -32,35 +32,31 @@ final class Propagation {
     private record ConcernKey(WatchedTopics subscription, long before, long after) {}
 
     private final ClusterSize size;
-    private final ChangeSet wave;
-    private final Fabric fabric;
-    private final Host leader = new Host(0);
-    private final List<Follower> followers = new ArrayList<>();
+    final ChangeSet wave;
+    final Fabric fabric;
+    final Host leader = new Host(0);
+    /** The live brokers. */
+    final List<Follower> followers = new ArrayList<>();
+
     private final List<Watcher> watchers = new ArrayList<>();
     private final Map<Long, Integer> changeAfter = new HashMap<>();
     private final long[] committedNs;
     private final SharedResults<UpdateKey, Update> updates;
     private final SharedResults<ConcernKey, Boolean> concerns;
     private final SharedResults<Versions, WatchHistory.Difference> differences;
-    private final DelaySamples brokerDelays = new DelaySamples();
-    private final DelaySamples clientDelays = new DelaySamples();
+    final DelaySamples brokerDelays = new DelaySamples();
+    final DelaySamples clientDelays = new DelaySamples();
     private int brokersUpToDate;
-    private long clientBytes;
-    private long clientResponses;
-    private long lastCommitNs;
+    long clientBytes;
+    long clientResponses;
+    long lastCommitNs;
 
     /** @param sharing whether to use {@link SharedResults} across machines */
-    Propagation(
-            ClusterSize size,
-            ChangeSet wave,
-            Population population,
-            Costs costs,
-            LinkModel links,
-            long seed,
-            boolean sharing) {
+    Propagation(ClusterSize size, ChangeSet wave, Population population, Costs costs, long seed, boolean sharing) {
+
         this.size = size;
         this.wave = wave;
-        this.fabric = new Fabric(links, new SeededRandom(seed), costs);
+        this.fabric = new Fabric(new SeededRandom(seed), costs);
         this.updates = new SharedResults<>(sharing);
         this.concerns = new SharedResults<>(sharing);
         this.differences = new SharedResults<>(sharing);
@@ -75,29 +71,17 @@ final class Propagation {
         }
         List<RoutingTable> tables = population.tables(wave.before());
         for (int i = 0; i < population.clients(); i++) {
-            int kind = i % population.kinds();
+            int kind = i % population.kinds().size();
             Follower broker = followers.get(i % followers.size());
-            Watcher watcher = new Watcher(new Host(-1), kind, population.kind(kind), this, broker, tables.get(kind));
+            Watcher watcher =
+                    new Watcher(new Host(-1), kind, population.kinds().get(kind), this, broker, tables.get(kind));
             watchers.add(watcher);
             broker.park(watcher);
         }
     }
 
-    Fabric fabric() {
-        return fabric;
-    }
-
-    Host leader() {
-        return leader;
-    }
-
     ClusterImage before() {
         return wave.before();
-    }
-
-    /** Returns the live brokers. */
-    List<Follower> followers() {
-        return followers;
     }
 
     /** Returns the number of brokers, including dead ones. */
@@ -125,8 +109,8 @@ final class Propagation {
 
     private void commit(int number, Dissemination dissemination) {
         Change change = wave.changes().get(number);
-        long cost = fabric.costs().raftEntryNs()
-                + fabric.costs().command().of(change.records().size());
+        long cost = fabric.costs.raftEntryNs()
+                + fabric.costs.command().of(change.records().size());
         fabric.work(leader, Host.Worker.RAFT, cost, () -> {
             committedNs[number] = fabric.nowNs();
             lastCommitNs = fabric.nowNs();
@@ -166,61 +150,33 @@ final class Propagation {
     }
 
     Update updates(Watcher watcher, ClusterImage image, WatchHistory history) {
-        long after = watcher.table().version();
-        Update update = updates.get(new UpdateKey(watcher.kind(), after, image.version()), () -> {
+        long after = watcher.table.version();
+        Update update = updates.get(new UpdateKey(watcher.kind, after, image.version()), () -> {
             ByteBuffer response = WatchedTopics.respond(
-                    watcher.subscription().request(after),
+                    watcher.subscription.request(after),
                     image,
                     history.since(after, image).difference());
-            return new Update(response.remaining(), WatchedTopics.apply(watcher.table(), response));
+            return new Update(response.remaining(), WatchedTopics.apply(watcher.table, response));
         });
         clientBytes += update.bytes();
         clientResponses++;
         return update;
     }
 
-    long requestBytes(Watcher watcher) {
-        return watcher.subscription().requestBytes();
-    }
-
     /** Checks that every broker and client has the final state. */
     private void check() {
         Set<ClusterImage> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Follower follower : followers) {
-            if (seen.add(follower.image()) && !follower.image().equals(wave.after())) {
+            if (seen.add(follower.image) && !follower.image.equals(wave.after())) {
                 throw new IllegalStateException(
-                        "the image of broker " + follower.id() + " differs from the controller's");
+                        "the image of broker " + follower.id + " differs from the controller's");
             }
         }
         Set<RoutingTable> tables = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Watcher watcher : watchers) {
-            if (tables.add(watcher.table())) {
-                watcher.subscription().check(watcher.table(), wave.after());
+            if (tables.add(watcher.table)) {
+                watcher.subscription.check(watcher.table, wave.after());
             }
         }
-    }
-
-    ChangeSet wave() {
-        return wave;
-    }
-
-    DelaySamples brokerDelays() {
-        return brokerDelays;
-    }
-
-    DelaySamples clientDelays() {
-        return clientDelays;
-    }
-
-    long clientBytes() {
-        return clientBytes;
-    }
-
-    long clientResponses() {
-        return clientResponses;
-    }
-
-    long lastCommitNs() {
-        return lastCommitNs;
     }
 }

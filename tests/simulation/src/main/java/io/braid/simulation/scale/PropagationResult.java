@@ -10,29 +10,27 @@ record PropagationResult(Propagation world, Dissemination way) {
      * client.
      */
     Map<String, Object> figures() {
-        Host leader = world.leader();
+        Host leader = world.leader;
         long brokerBytes = 0;
-        for (Follower follower : world.followers()) {
-            brokerBytes += follower.host().sentBytes();
+        for (Follower follower : world.followers) {
+            brokerBytes += follower.host.sentBytes;
         }
-        long busyNs = leader.busyNs(Host.Worker.RAFT)
-                + leader.busyNs(Host.Worker.METADATA)
-                + leader.busyNs(Host.Worker.NETWORK);
+
         Map<String, Object> figures = Fields.of(
-                        "happening", world.wave().scenario().id())
+                        "happening", world.wave.scenario().id())
                 .with("way", way.name())
-                .with("brokersReached", world.followers().size());
-        world.brokerDelays().describe("broker", figures);
-        world.clientDelays().describe("client", figures);
-        figures.put("clientAnswers", world.clientResponses());
-        figures.put("clientBytes", world.clientBytes());
-        figures.put("committingMs", ResultFields.rounded(world.lastCommitNs() / 1e6));
-        figures.put("leaderSentBytes", leader.sentBytes());
-        figures.put("leaderSentMessages", leader.sentMessages());
-        figures.put("leaderCpuMs", ResultFields.rounded(busyNs / 1e6));
-        figures.put("leaderSendsUntilMs", ResultFields.rounded(leader.sendsUntilNs() / 1e6));
+                .with("brokersReached", world.followers.size());
+        world.brokerDelays.describe("broker", figures);
+        world.clientDelays.describe("client", figures);
+        figures.put("clientAnswers", world.clientResponses);
+        figures.put("clientBytes", world.clientBytes);
+        figures.put("committingMs", ResultFields.rounded(world.lastCommitNs / 1e6));
+        figures.put("leaderSentBytes", leader.sentBytes);
+        figures.put("leaderSentMessages", leader.sentMessages);
+        figures.put("leaderCpuMs", ResultFields.rounded(leader.busyNs / 1e6));
+        figures.put("leaderSendsUntilMs", ResultFields.rounded(leader.sendsUntilNs / 1e6));
         figures.put("brokersSentBytesToAll", brokerBytes);
-        figures.put("events", world.fabric().events());
+        figures.put("events", world.fabric.events());
         way.describe(figures);
         return figures;
     }

@@ -36,7 +36,7 @@ final class PullDissemination implements Dissemination {
         this.world = world;
         this.responses = new SharedResults<>(sharing);
         feed.replace(world.before());
-        waiting.addAll(world.followers());
+        waiting.addAll(world.followers);
         requestBytes = WatchedTopics.encode(
                         new FetchMetadataRequest(1, world.before().version(), MAX_WAIT_MS, 8 << 20))
                 .remaining();
@@ -57,20 +57,20 @@ final class PullDissemination implements Dissemination {
 
     /** Looks up the next batches on the controller's thread and encodes the response on a network thread. */
     private void respond(Follower follower) {
-        Fabric fabric = world.fabric();
-        fabric.work(world.leader(), Host.Worker.METADATA, fabric.costs().feedNs(), () -> {
-            ClusterImage have = follower.image();
+        Fabric fabric = world.fabric;
+        fabric.work(world.leader, Host.Worker.METADATA, fabric.costs.feedNs(), () -> {
+            ClusterImage have = follower.image;
             List<byte[]> batches =
                     feed.after(have.version(), 8 << 20).orElseThrow(() -> new IllegalStateException("feed too short"));
             Response response =
                     responses.get(new Part(have.version(), batches.size()), () -> buildResponse(have, batches));
             polls++;
             fabric.work(
-                    world.leader(),
+                    world.leader,
                     Host.Worker.NETWORK,
-                    fabric.costs().encode().of(response.bytes()),
+                    fabric.costs.encode().of(response.bytes()),
                     () -> fabric.send(
-                            world.leader(), follower.host(), response.bytes(), () -> onResponse(follower, response)));
+                            world.leader, follower.host, response.bytes(), () -> onResponse(follower, response)));
         });
     }
 
@@ -87,16 +87,15 @@ final class PullDissemination implements Dissemination {
     }
 
     private void onResponse(Follower follower, Response response) {
-        Fabric fabric = world.fabric();
-        fabric.work(
-                follower.host(), Host.Worker.METADATA, fabric.costs().apply().of(response.records()), () -> {
-                    follower.advance(response.image(), response.records());
-                    fabric.send(follower.host(), world.leader(), requestBytes, () -> onPoll(follower));
-                });
+        Fabric fabric = world.fabric;
+        fabric.work(follower.host, Host.Worker.METADATA, fabric.costs.apply().of(response.records()), () -> {
+            follower.advance(response.image(), response.records());
+            fabric.send(follower.host, world.leader, requestBytes, () -> onPoll(follower));
+        });
     }
 
     private void onPoll(Follower follower) {
-        if (follower.image().version() < feed.image().version()) {
+        if (follower.image.version() < feed.image().version()) {
             respond(follower);
         } else {
             waiting.add(follower);

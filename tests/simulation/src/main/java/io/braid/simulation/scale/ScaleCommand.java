@@ -122,7 +122,6 @@ public final class ScaleCommand implements Callable<Integer> {
     private Plan fullPlan() {
         return new Plan(
                 costs,
-                LinkModel.DEFAULT,
                 fanOuts,
                 List.of(
                         Scenario.BROKER_LOSS,
@@ -137,6 +136,6 @@ public final class ScaleCommand implements Callable<Integer> {
 
     private Plan seriesPlan() {
         List<Scenario> losses = List.of(Scenario.BROKER_LOSS, Scenario.BIG_TOPIC);
-        return new Plan(costs, LinkModel.DEFAULT, List.of(4), losses, losses, true, true);
+        return new Plan(costs, List.of(4), losses, losses, true, true);
     }
 }

@@ -154,27 +154,21 @@ final class ScaleReport {
     }
 
     private void draw(Plots plots) throws IOException {
+        ResultLines images = lines.where("experiment", "image");
         plots.draw(
                 "image",
                 "Image and snapshot size by topic count",
                 "topics",
                 "bytes",
-                List.of(
-                        curve("heap", "topics", lines.where("experiment", "image"), "topics", "imageHeapBytes"),
-                        curve("snapshot", "topics", lines.where("experiment", "image"), "topics", "snapshotBytes")));
+                new Curve("heap", images, "imageHeapBytes"),
+                new Curve("snapshot", images, "snapshotBytes"));
         plots.draw(
                 "partitions",
                 "Image size by partition count, with 1,000 topics",
                 "partitions",
                 "bytes",
-                List.of(
-                        curve("heap", "partitions", lines.where("experiment", "image"), "partitions", "imageHeapBytes"),
-                        curve(
-                                "snapshot",
-                                "partitions",
-                                lines.where("experiment", "image"),
-                                "partitions",
-                                "snapshotBytes")));
+                new Curve("heap", images, "imageHeapBytes"),
+                new Curve("snapshot", images, "snapshotBytes"));
         ResultLines loss = lines.where("happening", Scenario.BROKER_LOSS.id());
         ResultLines cost = loss.where("experiment", "happening");
         plots.draw(
@@ -182,9 +176,8 @@ final class ScaleReport {
                 "Cost of a broker loss by shard count",
                 "shards",
                 "records, bytes",
-                List.of(
-                        curve("records", "shards", cost, "shards", "records"),
-                        curve("delta bytes", "shards", cost, "shards", "deltaBytes")));
+                new Curve("records", cost, "records"),
+                new Curve("delta bytes", cost, "deltaBytes"));
         ResultLines pull = loss.where("way", "pull");
         ResultLines gossip = loss.where("way", GOSSIP);
         plots.draw(
@@ -192,35 +185,27 @@ final class ScaleReport {
                 "Time to propagate the loss of a broker, for each cluster size",
                 "brokers",
                 "ms",
-                List.of(
-                        curve("pull, p50", "brokers", pull, "brokers", "brokerP50Ms"),
-                        curve("pull, max", "brokers", pull, "brokers", "brokerMaxMs"),
-                        curve("gossip, p50", "brokers", gossip, "brokers", "brokerP50Ms"),
-                        curve("gossip, max", "brokers", gossip, "brokers", "brokerMaxMs"),
-                        curve("pull, clients p99", "brokers", pull, "brokers", "clientP99Ms")));
+                new Curve("pull, p50", pull, "brokerP50Ms"),
+                new Curve("pull, max", pull, "brokerMaxMs"),
+                new Curve("gossip, p50", gossip, "brokerP50Ms"),
+                new Curve("gossip, max", gossip, "brokerMaxMs"),
+                new Curve("pull, clients p99", pull, "clientP99Ms"));
         plots.draw(
                 "sent",
                 "Bytes sent to propagate the loss of a broker, for each cluster size",
                 "brokers",
                 "bytes",
-                List.of(
-                        curve("pull, by the leader", "brokers", pull, "brokers", "leaderSentBytes"),
-                        curve("gossip, by the leader", "brokers", gossip, "brokers", "leaderSentBytes"),
-                        curve("gossip, by all", "brokers", gossip, "brokers", "peerBytes")));
+                new Curve("pull, by the leader", pull, "leaderSentBytes"),
+                new Curve("gossip, by the leader", gossip, "leaderSentBytes"),
+                new Curve("gossip, by all", gossip, "peerBytes"));
         ResultLines ten = lines.where("experiment", "subscription").where("what", "ten topics");
         plots.draw(
                 "client",
                 "Cost for a client of ten topics by shard count",
                 "shards",
                 "bytes",
-                List.of(
-                        curve("first response", "shards", ten, "shards", "answerBytes"),
-                        curve("heap", "shards", ten, "shards", "clientHeapBytes")));
-    }
-
-    private static Curve curve(String name, String series, ResultLines from, String x, String y) {
-        ResultLines of = from.where("series", series);
-        return new Curve(name, of.numbers(x), of.numbers(y));
+                new Curve("first response", ten, "answerBytes"),
+                new Curve("heap", ten, "clientHeapBytes"));
     }
 
     private void heading(String title) {

@@ -7,12 +7,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs all experiments for one cluster size: metadata size, event cost and propagation. Emits each result line as soon
  * as it is available.
+ *
+ * @param series the series name for the result lines
  */
-final class ScaleRun {
+record ScaleRun(String series, ClusterSize size, Plan plan, long seed, Consumer<Map<String, Object>> lines) {
     /** Whether CPU costs are measured, or are constants that make runs reproducible. */
     enum CostsFrom {
         MEASURED,
@@ -28,27 +31,11 @@ final class ScaleRun {
      */
     record Plan(
             CostsFrom costs,
-            LinkModel links,
             List<Integer> fanOuts,
             List<Scenario> spreading,
             List<Scenario> scenarios,
             boolean sharing,
             boolean sizes) {}
-
-    private final String series;
-    private final ClusterSize size;
-    private final Plan plan;
-    private final long seed;
-    private final Consumer<Map<String, Object>> lines;
-
-    /** @param series the series name for the result lines */
-    ScaleRun(String series, ClusterSize size, Plan plan, long seed, Consumer<Map<String, Object>> lines) {
-        this.series = series;
-        this.size = size;
-        this.plan = plan;
-        this.seed = seed;
-        this.lines = lines;
-    }
 
     void run() {
         Metadata[] created = new Metadata[1];
@@ -75,12 +62,16 @@ final class ScaleRun {
     }
 
     private void sizes(Metadata metadata) {
-        SizeMeasurements sizes = new SizeMeasurements(metadata, size, plan.links());
+        SizeMeasurements sizes = new SizeMeasurements(metadata, size);
         SeededRandom chance = new SeededRandom(seed);
         line("image", sizes.image());
-        line("subscription", sizes.subscription("one topic", sizes.topics(1, chance), metadata.image()));
-        line("subscription", sizes.subscription("ten topics", sizes.topics(10, chance), metadata.image()));
-        line("subscription", sizes.subscription("a thousand topics", sizes.topics(1_000, chance), metadata.image()));
+        line("subscription", sizes.subscription("one topic", WatchedTopics.random(size, 1, chance), metadata.image()));
+        line(
+                "subscription",
+                sizes.subscription("ten topics", WatchedTopics.random(size, 10, chance), metadata.image()));
+        line(
+                "subscription",
+                sizes.subscription("a thousand topics", WatchedTopics.random(size, 1_000, chance), metadata.image()));
         Metadata more = metadata.fork();
         more.apply(SizedCluster.creation(size, "clicks", 0, 1, Scenario.BIG_TOPIC_PARTITIONS));
         WatchedTopics big = new WatchedTopics(List.of(SizedCluster.topic("clicks", 0)));
@@ -89,17 +80,13 @@ final class ScaleRun {
 
     /** Propagates the same changes by pull, and by gossip with each fan-out. */
     private void spread(ChangeSet wave, Population population, Costs costs) {
-        List<PropagationResult> spreads = new ArrayList<>();
-        spreads.add(world(wave, population, costs).run(world -> new PullDissemination(world, plan.sharing())));
-        for (int fanOut : plan.fanOuts()) {
-            spreads.add(world(wave, population, costs)
-                    .run(world -> new GossipDissemination(world, fanOut, plan.sharing())));
+        List<Function<Propagation, Dissemination>> ways = new ArrayList<>();
+        ways.add(world -> new PullDissemination(world, plan.sharing()));
+        plan.fanOuts().forEach(fanOut -> ways.add(world -> new GossipDissemination(world, fanOut, plan.sharing())));
+        for (var way : ways) {
+            Propagation world = new Propagation(size, wave, population, costs, seed, plan.sharing());
+            line("spreading", world.run(way).figures());
         }
-        spreads.forEach(spread -> line("spreading", spread.figures()));
-    }
-
-    private Propagation world(ChangeSet wave, Population population, Costs costs) {
-        return new Propagation(size, wave, population, costs, plan.links(), seed, plan.sharing());
     }
 
     private void line(String experiment, Map<String, Object> figures) {

@@ -18,8 +18,9 @@ final class Series {
      */
     static List<Point> below(ClusterSize full) {
         int perTopic = full.partitionsPerTopic();
+        int middleTopics = Math.min(full.topics(), 10_000);
         ClusterSize middle = full.withBrokers(Math.max(1, full.brokers() / 10))
-                .withTopics(atMost(full.topics(), 10_000), (long) atMost(full.topics(), 10_000) * perTopic)
+                .withTopics(middleTopics, (long) middleTopics * perTopic)
                 .withShards(Math.max(1, full.shards() / 10))
                 .withClients(full.clients() / 10);
         List<Point> points = new ArrayList<>();
@@ -44,9 +45,5 @@ final class Series {
             }
         }
         return points;
-    }
-
-    private static int atMost(int full, int middle) {
-        return Math.min(full, middle);
     }
 }

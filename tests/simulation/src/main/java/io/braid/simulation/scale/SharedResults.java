@@ -19,14 +19,6 @@ final class SharedResults<K, V> {
     }
 
     V get(K key, Supplier<V> make) {
-        if (!sharing) {
-            return make.get();
-        }
-        V value = known.get(key);
-        if (value == null) {
-            value = make.get();
-            known.put(key, value);
-        }
-        return value;
+        return sharing ? known.computeIfAbsent(key, absent -> make.get()) : make.get();
     }
 }

@@ -9,7 +9,6 @@ import io.braid.protocol.json.Fields;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.SnapshotFiles;
 import io.braid.quorum.TopicStore;
-import io.braid.simulation.SeededRandom;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -19,22 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** Measures the size of the in-memory image, its snapshot and the clients' routing tables. */
-final class SizeMeasurements {
+record SizeMeasurements(Metadata metadata, ClusterSize size) {
     private static final int REPETITIONS = 5;
-
-    private final Metadata metadata;
-    private final ClusterSize size;
-    private final LinkModel links;
-
-    SizeMeasurements(Metadata metadata, ClusterSize size, LinkModel links) {
-        this.metadata = metadata;
-        this.size = size;
-        this.links = links;
-    }
 
     /** Measures the image's heap size and its snapshot, both as a controller's file and as sent to brokers. */
     Map<String, Object> image() {
@@ -59,7 +46,7 @@ final class SizeMeasurements {
                 .with("snapshotFileWriteMs", ResultFields.rounded(file[0].ns() / 1e6))
                 .with("snapshotFileReadMs", ResultFields.rounded(file[1].ns() / 1e6))
                 .with("snapshotToAllBrokersBytes", bytes * size.brokers())
-                .with("snapshotToAllBrokersMs", ResultFields.rounded(links.wireNs(bytes) * size.brokers() / 1e6));
+                .with("snapshotToAllBrokersMs", ResultFields.rounded(LinkModel.wireNs(bytes) * size.brokers() / 1e6));
     }
 
     private static MetadataState decoded(List<byte[]> chunks) {
@@ -74,26 +61,12 @@ final class SizeMeasurements {
             Path file = directory.resolve("snapshot");
             try (TopicStore topics =
                     new TopicStore(NodeRuntime.SYSTEM, directory, TopicStore.Settings.DEFAULT, e -> {})) {
-                Measured writing =
-                        Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.write(metadata.state(), file, topics)));
-                Measured reading =
-                        Measured.of(REPETITIONS, () -> io(() -> SnapshotFiles.read(file, ClusterImage.EMPTY, topics)));
+                Measured writing = Measured.of(REPETITIONS, () -> SnapshotFiles.write(metadata.state(), file, topics));
+                Measured reading = Measured.of(REPETITIONS, () -> SnapshotFiles.read(file, ClusterImage.EMPTY, topics));
                 return new Measured[] {writing, reading};
             } finally {
                 DurableFiles.deleteTree(directory);
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private interface Io {
-        Object run() throws IOException;
-    }
-
-    private static Object io(Io task) {
-        try {
-            return task.run();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -110,11 +83,11 @@ final class SizeMeasurements {
                 REPETITIONS, () -> WatchedTopics.respond(subscription.firstRequest(), image, Optional.empty()));
         Measured applying = Measured.of(REPETITIONS, () -> WatchedTopics.apply(RoutingTable.EMPTY, response));
         long heap = Measured.retained(() -> WatchedTopics.apply(RoutingTable.EMPTY, response));
-        long partitions = subscription.topics().stream()
+        long partitions = subscription.topics.stream()
                 .mapToLong(name -> image.topic(name).orElseThrow().partitionCount())
                 .sum();
         return Fields.of("what", description)
-                .with("topicsWatched", subscription.topics().size())
+                .with("topicsWatched", subscription.topics.size())
                 .with("partitionsWatched", partitions)
                 .with("answerBytes", response.remaining())
                 .with("answerUs", ResultFields.rounded(responding.us()))
@@ -122,14 +95,5 @@ final class SizeMeasurements {
                 .with("routeUs", ResultFields.rounded(applying.us()))
                 .with("clientHeapBytes", heap)
                 .with("allClientsHeapBytes", heap * size.clients());
-    }
-
-    /** Picks random topics from the initial ones. */
-    WatchedTopics topics(int count, SeededRandom chance) {
-        Set<String> names = new TreeSet<>();
-        while (names.size() < Math.min(count, size.topics())) {
-            names.add(SizedCluster.topic(SizedCluster.FAMILY, chance.below(size.topics())));
-        }
-        return new WatchedTopics(List.copyOf(names));
     }
 }

@@ -32,8 +32,7 @@ final class SizedCluster {
         Metadata metadata = new Metadata();
         metadata.apply(new Command.CreateCluster("scale", MetadataVersion.LATEST));
         for (int id = 0; id < size.brokers(); id++) {
-            long epoch = metadata.apply(registration(id, size, 1, -1)).value();
-            metadata.apply(new Command.UnfenceBroker(id, epoch));
+            metadata.start(registration(id, size, 1, -1));
         }
         for (int from = 0; from < size.topics(); from += BATCH) {
             int count = Math.min(BATCH, size.topics() - from);

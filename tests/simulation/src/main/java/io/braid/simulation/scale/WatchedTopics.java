@@ -15,6 +15,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.watch.MetadataWatchRequest;
 import io.braid.protocol.watch.MetadataWatchResponse;
 import io.braid.protocol.watch.WatchApi;
+import io.braid.simulation.SeededRandom;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -37,9 +38,9 @@ final class WatchedTopics {
     private static final Caller CALLER = new Caller(
             Principal.ANONYMOUS, SizedCluster.LISTENER, InetSocketAddress.createUnresolved("client", 1), "scale");
 
-    private final List<String> topics;
+    final List<String> topics;
     private final Set<String> names;
-    private final long requestBytes;
+    final long requestBytes;
 
     WatchedTopics(List<String> topics) {
         this.topics = List.copyOf(topics);
@@ -47,8 +48,13 @@ final class WatchedTopics {
         this.requestBytes = encode(request(0)).remaining();
     }
 
-    List<String> topics() {
-        return topics;
+    /** Picks random topics from the initial ones. */
+    static WatchedTopics random(ClusterSize size, int count, SeededRandom chance) {
+        Set<String> names = new TreeSet<>();
+        while (names.size() < Math.min(count, size.topics())) {
+            names.add(SizedCluster.topic(SizedCluster.FAMILY, chance.below(size.topics())));
+        }
+        return new WatchedTopics(List.copyOf(names));
     }
 
     /** Returns the request for the changes after a version. */
@@ -59,10 +65,6 @@ final class WatchedTopics {
     /** Returns the initial request of a client without metadata. */
     MetadataWatchRequest firstRequest() {
         return new MetadataWatchRequest(MetadataWatchRequest.FROM_NOTHING, WAIT_MS, List.of(), topics);
-    }
-
-    long requestBytes() {
-        return requestBytes;
     }
 
     boolean concernedBy(WatchHistory.Difference difference, ClusterImage image) {

@@ -4,12 +4,12 @@ import io.braid.client.routing.RoutingTable;
 
 /** A client with a routing table and exactly one outstanding watch request. */
 final class Watcher {
-    private final Host host;
-    private final int kind;
-    private final WatchedTopics subscription;
+    final Host host;
+    final int kind;
+    final WatchedTopics subscription;
     private final Propagation world;
     private final Follower broker;
-    private RoutingTable table;
+    RoutingTable table;
 
     /** @param kind the client's kind; clients of one kind watch the same topics */
     Watcher(Host host, int kind, WatchedTopics subscription, Propagation world, Follower broker, RoutingTable table) {
@@ -21,28 +21,12 @@ final class Watcher {
         this.table = table;
     }
 
-    Host host() {
-        return host;
-    }
-
-    int kind() {
-        return kind;
-    }
-
-    WatchedTopics subscription() {
-        return subscription;
-    }
-
-    RoutingTable table() {
-        return table;
-    }
-
     void onUpdate(Propagation.Update update, long afterVersion) {
-        Fabric fabric = world.fabric();
-        fabric.work(host, Host.Worker.METADATA, fabric.costs().route().of(update.bytes()), () -> {
+        Fabric fabric = world.fabric;
+        fabric.work(host, Host.Worker.METADATA, fabric.costs.route().of(update.bytes()), () -> {
             table = update.table();
             world.onClientUpdated(afterVersion);
-            fabric.send(host, broker.host(), world.requestBytes(this), () -> broker.onWatch(this));
+            fabric.send(host, broker.host, subscription.requestBytes, () -> broker.onWatch(this));
         });
     }
 }

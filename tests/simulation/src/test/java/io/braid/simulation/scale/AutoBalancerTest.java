@@ -38,9 +38,10 @@ class AutoBalancerTest {
     }
 
     /** Creates a cluster whose shards have log-normal sizes and rates, reported with errors of up to 30%. */
-    private static LoadedCluster cluster(int brokers, int racks, int seed, double skew) {
+    private static OperatedCluster cluster(int brokers, int racks, int seed, double skew) {
         Random random = new Random(seed);
-        LoadedCluster cluster = new LoadedCluster(new ClusterSize(brokers, racks, 1, 6000, 20 * brokers, 0, 1), random);
+        OperatedCluster cluster =
+                new OperatedCluster(new ClusterSize(brokers, racks, 1, 6000, 20 * brokers, 0, 1), random);
         cluster.noise = 0.3;
         cluster.image()
                 .shards()
@@ -52,19 +53,19 @@ class AutoBalancerTest {
         return cluster;
     }
 
-    private static LoadedCluster withHotShard(int seed) {
-        LoadedCluster cluster = cluster(3, 3, seed, 0);
+    private static OperatedCluster withHotShard(int seed) {
+        OperatedCluster cluster = cluster(3, 3, seed, 0);
         cluster.heat(cluster.image().topicsWithPrefix("").get(0), seed, 4, 60 * MB, 100 * MB);
         return cluster;
     }
 
-    private static List<ShardImage> shardsOn(LoadedCluster cluster, int broker) {
+    private static List<ShardImage> shardsOn(OperatedCluster cluster, int broker) {
         return cluster.image().shards().stream()
                 .filter(shard -> shard.replicas().contains(broker))
                 .toList();
     }
 
-    private static void assertSpread(LoadedCluster cluster, int racks, int used) {
+    private static void assertSpread(OperatedCluster cluster, int racks, int used) {
         assertThat(cluster.image().shards()).allSatisfy(shard -> {
             assertThat(shard.isr()).hasSize(3).hasSameSizeAs(shard.replicas());
             assertThat(shard.replicas().stream().map(id -> id % racks).distinct())
@@ -75,7 +76,7 @@ class AutoBalancerTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void skewedLoadConvergesAndThenRestsDespiteNoise(int seed) {
-        LoadedCluster cluster = cluster(4 + 4 * (seed % 3), 4, seed, 1);
+        OperatedCluster cluster = cluster(4 + 4 * (seed % 3), 4, seed, 1);
         cluster.heat(cluster.image().topicsWithPrefix("").get(0), seed, 12, 8 * MB, GB);
         cluster.run(ofMinutes(60));
         assertThat(peak(cluster.traffic())).isLessThan(1.15);
@@ -88,7 +89,7 @@ class AutoBalancerTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void hotShardIsSplitWithinFiveMinutes(int seed) {
-        LoadedCluster cluster = withHotShard(seed);
+        OperatedCluster cluster = withHotShard(seed);
         assertThat(cluster.run(ofMinutes(5)))
                 .filteredOn(move -> move.kind() != Kind.LEADERSHIP)
                 .extracting(Remedy::kind)
@@ -100,7 +101,7 @@ class AutoBalancerTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void newBrokerGetsItsShareAtTheCopyRate(int seed) {
-        LoadedCluster cluster = cluster(3, 4, seed, 0.3);
+        OperatedCluster cluster = cluster(3, 4, seed, 0.3);
         cluster.run(ofMinutes(10));
         cluster.start(3);
         assertThat(cluster.run(ofMinutes(8)).stream().mapToLong(Remedy::bytes).sum())
@@ -116,7 +117,7 @@ class AutoBalancerTest {
 
     @Test
     void fillingContinuesWhenTheOthersFallBelowTheMinimumSize() {
-        LoadedCluster cluster = cluster(3, 4, 0, 0);
+        OperatedCluster cluster = cluster(3, 4, 0, 0);
         cluster.shards.replaceAll((id, load) -> new ShardLoad(18 * MB, 0));
         cluster.start(3);
         cluster.run(ofMinutes(10));
@@ -125,7 +126,7 @@ class AutoBalancerTest {
 
     @Test
     void leadershipAloneMovesIfThatIsEnough() {
-        LoadedCluster cluster = cluster(6, 6, 0, 0);
+        OperatedCluster cluster = cluster(6, 6, 0, 0);
         shardsOn(cluster, 0).stream()
                 .filter(shard -> shard.leader() == 0)
                 .forEach(shard -> cluster.shards.put(shard.id(), new ShardLoad(GB, 2 * MB)));
@@ -135,7 +136,7 @@ class AutoBalancerTest {
 
     @Test
     void oneHugePartitionIsNotPassedAround() {
-        LoadedCluster cluster = cluster(6, 6, 0, 0.3);
+        OperatedCluster cluster = cluster(6, 6, 0, 0.3);
         cluster.heat(cluster.image().topicsWithPrefix("").get(0), 0, 1, 200 * MB, GB);
         cluster.run(ofHours(2));
         assertThat(cluster.run(ofHours(2))).isEmpty();
@@ -144,7 +145,7 @@ class AutoBalancerTest {
 
     @Test
     void burstsAndSmallLoadsMoveNothing() {
-        LoadedCluster cluster = cluster(3, 3, 0, 0);
+        OperatedCluster cluster = cluster(3, 3, 0, 0);
         for (int i = 0; i < 5; i++) {
             cluster.run(ofMinutes(4));
             cluster.heat(cluster.image().topicsWithPrefix("").get(0), 0, 4, GB, GB);
@@ -159,7 +160,7 @@ class AutoBalancerTest {
 
     @Test
     void stuckPartitionMoveIsCancelledEvenAfterAFailover() {
-        LoadedCluster cluster = withHotShard(0);
+        OperatedCluster cluster = withHotShard(0);
         cluster.partitionsStuck = true;
         List<Integer> moving = cluster.run(ofMinutes(5)).stream()
                 .filter(move -> move.kind() == Kind.PARTITION)
@@ -181,7 +182,7 @@ class AutoBalancerTest {
 
     @Test
     void rollingRestartDefersBalancing() {
-        LoadedCluster cluster = withHotShard(0);
+        OperatedCluster cluster = withHotShard(0);
         for (int broker = 0; broker < 3; broker++) {
             cluster.stop(broker);
             cluster.run(ofMinutes(10));
@@ -195,7 +196,7 @@ class AutoBalancerTest {
 
     @Test
     void lostRackIsReplacedAndUsedAgainWhenItReturns() {
-        LoadedCluster cluster = cluster(6, 3, 0, 0.3);
+        OperatedCluster cluster = cluster(6, 3, 0, 0.3);
         cluster.stop(0);
         assertThat(cluster.run(ofMinutes(29))).isEmpty();
         cluster.run(ofMinutes(40));
@@ -211,7 +212,7 @@ class AutoBalancerTest {
 
     @Test
     void moveToALostBrokerIsReverted() {
-        LoadedCluster cluster = cluster(3, 4, 0, 0);
+        OperatedCluster cluster = cluster(3, 4, 0, 0);
         cluster.start(3);
         assertThat(cluster.run(ofSeconds(190))).isNotEmpty();
         cluster.stop(3);
@@ -221,7 +222,7 @@ class AutoBalancerTest {
 
     @Test
     void fullDiskIsEvacuatedAndNotRefilled() {
-        LoadedCluster cluster = cluster(6, 6, 0, 0);
+        OperatedCluster cluster = cluster(6, 6, 0, 0);
         cluster.disks.put(2, 61 * GB);
         assertThat(cluster.run(ofHours(2)))
                 .filteredOn(move -> move.kind() == Kind.REPLICA)
@@ -235,7 +236,7 @@ class AutoBalancerTest {
 
     @Test
     void manualMovesStayForTheCooldown() {
-        LoadedCluster cluster = cluster(3, 3, 0, 0);
+        OperatedCluster cluster = cluster(3, 3, 0, 0);
         cluster.moveManually(new Command.MoveShards(cluster.image().shards().stream()
                 .map(shard -> new Command.ShardMove(shard.id(), List.of(0, 1, 2)))
                 .toList()));
@@ -245,7 +246,7 @@ class AutoBalancerTest {
 
     @Test
     void cordonedBrokerReceivesNothing() {
-        LoadedCluster cluster = cluster(3, 4, 0, 0);
+        OperatedCluster cluster = cluster(3, 4, 0, 0);
         cluster.start(3);
         cluster.metadata.apply(new Command.CordonBroker(3, true));
         assertThat(cluster.run(ofMinutes(10))).isEmpty();
@@ -253,7 +254,7 @@ class AutoBalancerTest {
 
     @Test
     void partitionsUnderAViewStay() {
-        LoadedCluster cluster = withHotShard(0);
+        OperatedCluster cluster = withHotShard(0);
         NewTopic view =
                 NewTopic.of(new Uuid(9, 9), "all", NewTopic.DEFAULT_COUNT, 3, Map.of(TopicImage.VIEW_OF, "team-"));
         cluster.metadata.apply(new Command.CreateTopics(List.of(view), PoolPolicy.DEFAULT, false));
@@ -262,7 +263,7 @@ class AutoBalancerTest {
 
     @Test
     void explicitAssignmentsStay() {
-        LoadedCluster cluster = withHotShard(0);
+        OperatedCluster cluster = withHotShard(0);
         cluster.start(3);
         cluster.moveManually(new Command.MovePartitions(cluster.hot.stream()
                 .map(hot -> new MoveStep(hot.topicId(), hot.partition(), new MoveStep.ToReplicas(List.of(0, 3))))
@@ -277,7 +278,7 @@ class AutoBalancerTest {
 
     @Test
     void adviceIsWhatSwitchingOnDoes() {
-        LoadedCluster cluster = withHotShard(0);
+        OperatedCluster cluster = withHotShard(0);
         cluster.noise = 0;
         cluster.settings = cluster.settings.withMode(BalancerSettings.Mode.ADVISE);
         cluster.run(ofMinutes(10));
@@ -306,7 +307,7 @@ class AutoBalancerTest {
 
     @Test
     void smallLastingChangeIsCorrected() {
-        LoadedCluster cluster = cluster(6, 6, 0, 0);
+        OperatedCluster cluster = cluster(6, 6, 0, 0);
         assertThat(cluster.run(ofMinutes(30))).isEmpty();
         shardsOn(cluster, 0).forEach(shard -> cluster.shards.put(shard.id(), new ShardLoad(GB, 1.2 * MB)));
         cluster.shards.replaceAll((id, load) -> load.bytesPerSecond() > MB ? load : new ShardLoad(GB, 0.9 * MB));

@@ -25,7 +25,7 @@ class ScaleRunTest {
             List.of(Scenario.BROKER_LOSS, Scenario.BROKER_RETURN, Scenario.RACK_LOSS);
 
     private static Plan plan(List<Scenario> happenings, boolean sharing, boolean sizes) {
-        return new Plan(CostsFrom.STATED, LinkModel.DEFAULT, List.of(1, 3), happenings, happenings, sharing, sizes);
+        return new Plan(CostsFrom.STATED, List.of(1, 3), happenings, happenings, sharing, sizes);
     }
 
     private static List<Map<String, Object>> run(long seed, List<Scenario> happenings, boolean sharing) {
@@ -37,7 +37,7 @@ class ScaleRunTest {
     private static PropagationResult spread(Scenario happening, long seed, Function<Propagation, Dissemination> way) {
         ChangeSet wave = ChangeSet.of(happening, SizedCluster.create(SMALL), SMALL);
         Population population = Population.of(SMALL, new SeededRandom(seed));
-        return new Propagation(SMALL, wave, population, Costs.STATED, LinkModel.DEFAULT, seed, false).run(way);
+        return new Propagation(SMALL, wave, population, Costs.STATED, seed, false).run(way);
     }
 
     @Test
@@ -69,11 +69,11 @@ class ScaleRunTest {
         PropagationResult gossip = spread(Scenario.RACK_LOSS, 5, world -> new GossipDissemination(world, 3, false));
 
         int changesTimesLive = 3 * 9;
-        assertThat(pull.world().brokerDelays().count()).isEqualTo(changesTimesLive);
-        assertThat(gossip.world().brokerDelays().count()).isEqualTo(changesTimesLive);
-        assertThat(pull.world().brokerDelays().ms(0.01)).isPositive();
-        assertThat(gossip.world().brokerDelays().ms(0.01)).isPositive();
-        assertThat(pull.world().clientDelays().ms(0.01)).isPositive();
+        assertThat(pull.world().brokerDelays.count()).isEqualTo(changesTimesLive);
+        assertThat(gossip.world().brokerDelays.count()).isEqualTo(changesTimesLive);
+        assertThat(pull.world().brokerDelays.ms(0.01)).isPositive();
+        assertThat(gossip.world().brokerDelays.ms(0.01)).isPositive();
+        assertThat(pull.world().clientDelays.ms(0.01)).isPositive();
     }
 
     /** With a fan-out of one, the leader initially sends one change in four only to a dead broker. */
@@ -83,9 +83,7 @@ class ScaleRunTest {
             PropagationResult gossip =
                     spread(Scenario.RACK_LOSS, seed, world -> new GossipDissemination(world, 1, false));
 
-            assertThat(gossip.world().brokerDelays().count())
-                    .as("seed %d", seed)
-                    .isEqualTo(3 * 9);
+            assertThat(gossip.world().brokerDelays.count()).as("seed %d", seed).isEqualTo(3 * 9);
         }
     }
 
