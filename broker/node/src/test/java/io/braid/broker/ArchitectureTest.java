@@ -412,12 +412,7 @@ class ArchitectureTest {
     static final ArchRule threadsThatUseFilesAreNotInterrupted = noClasses()
             .that(resideInAnyPackage(LOG, BROKER, "io.braid.quorum..")
                     .and(not(named(Set.of(
-                            "Backups",
-                            "ThreadTimer",
-                            "EmptyTopics",
-                            "AdminServer",
-                            "CertificateFiles",
-                            "SyncThread")))))
+                            "Backups", "ThreadTimer", "EmptyTopics", "AdminServer", "CertificateFiles", "LinkSync")))))
             .should()
             .callMethodWhere(DescribedPredicate.describe("another thread is interrupted", call -> {
                 boolean ownThread = call.getOrigin().getMethodCallsFromSelf().stream()

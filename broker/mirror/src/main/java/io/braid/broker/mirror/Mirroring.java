@@ -85,20 +85,19 @@ public final class Mirroring implements Component {
         this.node = node;
         TopicSettingsCache settings =
                 new TopicSettingsCache(new TopicConfigs(node.config().values()), node.id());
+        MirrorShardAccess shards = new MirrorShardAccess(node.shards());
         fetchers = new Fetchers(new Fetchers.Node(
                 node.id(),
                 node.metadata(),
-                new MirrorShardAccess(node.shards()),
+                shards,
                 settings,
                 BraidChanges::open,
                 node.logins(),
                 FetchLimits.of(fetchBytes),
                 skipped));
-        copyEnds = new CopyEnds(
-                node.id(), node.metadata(), new LedCopies(new MirrorShardAccess(node.shards())), node.peers());
+        copyEnds = new CopyEnds(node.id(), node.metadata(), new LedCopies(shards), node.peers());
         syncs = syncs(node, copyEnds, settings);
-        unsettled = new UnsettledCopies(
-                node.id(), node.metadata(), fetchers, new MirrorShardAccess(node.shards()), node.peers());
+        unsettled = new UnsettledCopies(node.id(), node.metadata(), fetchers, shards, node.peers());
         activities = new Activities(node.id(), node.metadata(), node.peers(), this::activity);
         SourceCatalog.Factory catalogs =
                 (link, source, admin) -> new BraidCatalog(node.metadata().runtime(), link, source, admin);

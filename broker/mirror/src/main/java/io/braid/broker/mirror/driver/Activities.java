@@ -12,12 +12,11 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
-import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** Gathers the activity of a link from all brokers, and reports this broker's part to the others. Thread-safe. */
-public final class Activities {
+public record Activities(int nodeId, MetadataSource metadata, PeerCalls peers, Local local) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     /** Returns this broker's activity for a link. */
@@ -26,20 +25,9 @@ public final class Activities {
         CompletableFuture<MirrorActivity> of(MirrorLink link, int maxPartitions);
     }
 
-    private final int nodeId;
-    private final MetadataSource metadata;
-    private final PeerCalls peers;
-    private final Local local;
-
-    public Activities(int nodeId, MetadataSource metadata, PeerCalls peers, Local local) {
-        this.nodeId = nodeId;
-        this.metadata = metadata;
-        this.peers = peers;
-        this.local = local;
-    }
-
     public void addTo(PeerHandlers handlers) {
-        handlers.register(this::handle, ReplicationApis.MIRROR_ACTIVITY);
+        handlers.respond(ReplicationApis.MIRROR_ACTIVITY, MirrorActivityRequest.class, request -> here(request)
+                .thenApply(MirrorActivityResponse::new));
     }
 
     /** Returns the combined activity. It never fails: a broker that does not respond becomes an error in the result. */
@@ -59,11 +47,6 @@ public final class Activities {
                 broker,
                 peers.send(broker, request.apiKey(), request, TIMEOUT.multipliedBy(2))
                         .thenApply(response -> ((MirrorActivityResponse) response).activity()));
-    }
-
-    private void handle(RequestContext context) {
-        var unused = here((MirrorActivityRequest) context.body())
-                .thenAccept(activity -> context.reply(new MirrorActivityResponse(activity)));
     }
 
     private CompletableFuture<MirrorActivity> here(MirrorActivityRequest request) {

@@ -1,10 +1,10 @@
 package io.braid.broker.mirror.driver;
 
-import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.source.SourceConnector;
+import io.braid.broker.mirror.sync.Scatter;
 import io.braid.broker.peer.CopyEndsRequest;
 import io.braid.broker.peer.CopyEndsResponse;
 import io.braid.broker.peer.OffsetRangesRequest;
@@ -15,21 +15,15 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** Reads the ends of mirrored partitions from their leaders, and serves such requests for this broker. Thread-safe. */
-public final class CopyEnds {
+public record CopyEnds(int nodeId, MetadataSource metadata, Leader shards, PeerCalls peers) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long IMAGE_WAIT_MS = 3_000;
 
@@ -40,25 +34,13 @@ public final class CopyEnds {
         CompletableFuture<List<CopyEnd>> read(ShardImage shard, List<Partition> partitions, boolean abort);
     }
 
-    private final int nodeId;
-    private final MetadataSource metadata;
-    private final Leader shards;
-    private final PeerCalls peers;
-
-    public CopyEnds(int nodeId, MetadataSource metadata, Leader shards, PeerCalls peers) {
-        this.nodeId = nodeId;
-        this.metadata = metadata;
-        this.shards = shards;
-        this.peers = peers;
-    }
-
     public void addTo(PeerHandlers handlers) {
-        handlers.register(this::handle, ReplicationApis.COPY_ENDS);
+        handlers.respond(ReplicationApis.COPY_ENDS, CopyEndsRequest.class, this::serve);
     }
 
     /** Implements {@link PromotionCalls#copyEnds}. */
     CompletableFuture<List<CopyEnd>> read(Uuid linkId, ClusterImage image, List<Partition> partitions, boolean abort) {
-        return split(
+        return Scatter.inOrder(
                 partitions,
                 partition -> image.shardOf(partition.topic(), partition.index()).leader(),
                 (leader, some) -> leader == ShardImage.NO_LEADER
@@ -106,10 +88,6 @@ public final class CopyEnds {
                 : failed("broker " + broker + " could not report its copies: " + done.error()));
     }
 
-    private void handle(RequestContext context) {
-        var unused = serve((CopyEndsRequest) context.body()).thenAccept(context::reply);
-    }
-
     private CompletableFuture<CopyEndsResponse> serve(CopyEndsRequest request) {
         return metadata.runtime()
                 .orTimeout(
@@ -134,30 +112,10 @@ public final class CopyEnds {
             }
             partitions.add(new Partition(topic.get(), one.partition()));
         }
-        return split(
+        return Scatter.inOrder(
                 partitions,
                 partition -> partition.topic().shardOf(partition.index()),
                 (shardId, some) -> shards.read(image.shard(shardId).orElseThrow(), some, request.abort()));
-    }
-
-    /** Queries groups of partitions concurrently, and returns the results in the order of {@code partitions}. */
-    private static CompletableFuture<List<CopyEnd>> split(
-            List<Partition> partitions,
-            ToIntFunction<Partition> groupOf,
-            BiFunction<Integer, List<Partition>, CompletableFuture<List<CopyEnd>>> query) {
-        Map<Integer, List<Integer>> groups = IntStream.range(0, partitions.size())
-                .boxed()
-                .collect(Collectors.groupingBy(i -> groupOf.applyAsInt(partitions.get(i))));
-        CopyEnd[] ends = new CopyEnd[partitions.size()];
-        List<CompletableFuture<Void>> parts = new ArrayList<>();
-        groups.forEach((group, indexes) -> parts.add(
-                query.apply(group, indexes.stream().map(partitions::get).toList())
-                        .thenAccept(found -> {
-                            for (int i = 0; i < indexes.size(); i++) {
-                                ends[indexes.get(i)] = found.get(i);
-                            }
-                        })));
-        return Futures.all(parts).thenApply(done -> List.of(ends));
     }
 
     private static CompletableFuture<List<CopyEnd>> failed(String message) {

@@ -6,7 +6,6 @@ import io.braid.broker.mirror.source.CopyFault;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.image.ShardImage;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,11 +54,7 @@ public record LedCopies(MirrorShardAccess shards) implements CopyEnds.Leader {
     }
 
     private static String problem(String label) {
-        return Arrays.stream(CopyFault.values())
-                .filter(fault -> fault.label().equals(label))
-                .map(CopyFault::problem)
-                .findFirst()
-                .orElse(label);
+        return CopyFault.ofLabel(label).map(CopyFault::problem).orElse(label);
     }
 
     private static <T> List<T> values(MirrorShardAccess.Result<T> result) {

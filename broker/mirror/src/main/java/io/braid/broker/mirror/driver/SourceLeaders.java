@@ -9,9 +9,7 @@ import io.braid.broker.mirror.sync.SourceCalls;
 import io.braid.broker.mirror.sync.SyncException;
 import io.braid.image.MirrorLink;
 import io.braid.image.MirrorSource;
-import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -35,7 +32,7 @@ final class SourceLeaders implements AutoCloseable {
     record Route(InetSocketAddress leader, int leaderEpoch) {}
 
     private final MirrorSource source;
-    private final EventLoopGroup group;
+
     private final SourceConnector connector;
     private final Map<InetSocketAddress, SourceConnection> connections = new HashMap<>();
     /** See {@link LeaderEnds}. Any failure or lost connection clears it, because the source may have restarted. */
@@ -46,15 +43,8 @@ final class SourceLeaders implements AutoCloseable {
 
     SourceLeaders(NodeRuntime runtime, MirrorLink link, PermittedLogins logins) {
         source = link.source();
-        SourceSettings settings = logins.settingsOf(source);
-        group = runtime.eventLoops("braid-mirror-ends", 1);
-        try {
-            connector = new SourceConnector(
-                    runtime, link.name(), settings, group.next(), new LargeFrames(LeaderEnds.FETCH_BYTES));
-        } catch (RuntimeException e) {
-            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-            throw e;
-        }
+        connector = SourceConnector.withThread(
+                runtime, "braid-mirror-ends", link.name(), logins.settingsOf(source), LeaderEnds.FETCH_BYTES);
     }
 
     boolean serves(MirrorLink link) {
@@ -138,7 +128,6 @@ final class SourceLeaders implements AutoCloseable {
     @Override
     public void close() {
         connections.values().forEach(SourceConnection::close);
-        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-        connector.close();
+        connector.closeWithThread();
     }
 }

@@ -14,7 +14,6 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicScope;
-import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +35,7 @@ public record UnsettledCopies(
     private static final int MAX_PARTITIONS = 30_000;
 
     public void addTo(PeerHandlers handlers) {
-        handlers.register(this::handle, ReplicationApis.UNSETTLED_COPIES);
+        handlers.respond(ReplicationApis.UNSETTLED_COPIES, UnsettledCopiesRequest.class, this::serve);
     }
 
     /** Implements {@link PromotionCalls#unsettled}. */
@@ -72,10 +71,6 @@ public record UnsettledCopies(
         return broker == nodeId
                 ? serve(request)
                 : peers.send(broker, request.apiKey(), request, TIMEOUT).thenApply(UnsettledCopiesResponse.class::cast);
-    }
-
-    private void handle(RequestContext context) {
-        var unused = serve((UnsettledCopiesRequest) context.body()).thenAccept(context::reply);
     }
 
     /** Queries the shards last, which proves that this broker still led them when its fetcher responded. */

@@ -34,7 +34,7 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
     private static final int MAX_NAME_CHARS = 600;
 
     ErasuresHandler(FeedHandlers node) {
-        super(node, AclOperation.READ);
+        super(node, AclOperation.READ, SyncErasuresResponse::new);
     }
 
     @Override
@@ -111,10 +111,5 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
             }
         }
         return new SyncErasuresResponse(running.stream().map(Erasure::id).toList(), page);
-    }
-
-    @Override
-    public SyncErasuresResponse failure(short version, SyncErasuresRequest request, Errors error) {
-        return new SyncErasuresResponse(error);
     }
 }

@@ -10,6 +10,7 @@ import io.braid.controller.MetadataVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -25,10 +26,12 @@ import org.apache.kafka.common.resource.ResourceType;
 abstract class FeedHandler<Q extends FeedRequest, R extends FeedResponse> implements RespondingHandler<Q, R> {
     final FeedHandlers node;
     private final AclOperation onTopics;
+    private final Function<Errors, R> failure;
 
-    FeedHandler(FeedHandlers node, AclOperation onTopics) {
+    FeedHandler(FeedHandlers node, AclOperation onTopics, Function<Errors, R> failure) {
         this.node = node;
         this.onTopics = onTopics;
+        this.failure = failure;
     }
 
     /** Returns the response to an authorized request. Called on the background pool. */
@@ -64,5 +67,10 @@ abstract class FeedHandler<Q extends FeedRequest, R extends FeedResponse> implem
     @Override
     public final Executor executorFor(short version, Q request) {
         return node.background();
+    }
+
+    @Override
+    public final R failure(short version, Q request, Errors error) {
+        return failure.apply(error);
     }
 }

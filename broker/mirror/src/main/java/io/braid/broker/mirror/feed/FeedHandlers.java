@@ -4,9 +4,14 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.feed.BrokerView;
 import io.braid.broker.feed.ChangeJournal;
+import io.braid.broker.feed.ChangesRequest;
+import io.braid.broker.feed.ChangesResponse;
+import io.braid.broker.feed.ChangesResponse.Leader;
+import io.braid.broker.feed.ChangesResponse.Part;
 import io.braid.broker.feed.FeedApis;
 import io.braid.broker.feed.FeedCursor;
 import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.metadata.WatchHistory;
@@ -14,8 +19,12 @@ import io.braid.broker.shard.ShardChanges;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.memory.HeapLoan;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -61,8 +70,32 @@ public record FeedHandlers(
         return new BrokerView(nodeId(), image.version(), leased.getAsBoolean() && live.contains(nodeId()), live);
     }
 
-    /** Returns the read of one of {@code streams} journals, which share the response and the heap budget equally. */
-    ChangeJournal.Read read(FeedCursor after, int streams) {
+    /**
+     * Reads the journals of the streams that this broker leads, which share the response and the heap budget equally.
+     *
+     * @param journal returns empty if this broker no longer leads the stream
+     * @param part converts a journal's page, on the background pool
+     */
+    <P> CompletableFuture<ChangesResponse> changes(
+            ChangesRequest request,
+            BrokerView view,
+            List<Leader> leaders,
+            BiFunction<Integer, ChangeJournal.Read, CompletableFuture<Optional<P>>> journal,
+            BiFunction<Leader, P, Part> part) {
+        List<Leader> led =
+                leaders.stream().filter(one -> one.broker() == view.broker()).toList();
+        List<CompletableFuture<List<Part>>> parts = new ArrayList<>();
+        for (Leader leader : led) {
+            parts.add(journal.apply(leader.stream(), read(request.cursor(leader.stream()), led.size()))
+                    .thenApplyAsync(
+                            found -> found.map(page -> part.apply(leader, page)).stream()
+                                    .toList(),
+                            background));
+        }
+        return Futures.concat(parts).thenApply(all -> new ChangesResponse(request.apiKey(), view, leaders, all));
+    }
+
+    private ChangeJournal.Read read(FeedCursor after, int streams) {
         return new ChangeJournal.Read(
                 after,
                 metadata.runtime().fastRandom().nextLong() | 1,

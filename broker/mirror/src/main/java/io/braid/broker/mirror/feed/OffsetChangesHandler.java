@@ -2,14 +2,13 @@ package io.braid.broker.mirror.feed;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.feed.BrokerView;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.feed.ChangesRequest;
 import io.braid.broker.feed.ChangesResponse;
 import io.braid.broker.feed.ChangesResponse.Leader;
 import io.braid.broker.feed.ChangesResponse.Part;
-import io.braid.broker.handler.Futures;
+import io.braid.broker.feed.FeedApis;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -27,29 +25,22 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 final class OffsetChangesHandler extends FeedHandler<ChangesRequest, ChangesResponse> {
     OffsetChangesHandler(FeedHandlers node) {
-        super(node, AclOperation.DESCRIBE);
+        super(node, AclOperation.DESCRIBE, error -> new ChangesResponse(FeedApis.OFFSET_CHANGES, error));
     }
 
     @Override
     CompletableFuture<ChangesResponse> respond(Caller caller, ChangesRequest request, Prefixes prefixes) {
         ClusterImage image = node.metadata().image();
-        BrokerView view = node.view(image);
-        List<Leader> leaders = leaders(image);
-        List<Leader> led =
-                leaders.stream().filter(one -> one.broker() == view.broker()).toList();
+
         Authorizer authorizer = node.authorizer().quietly();
         Predicate<Change> visible = change -> prefixes.matches(change.topic())
                 && authorizer.allows(caller, AclOperation.DESCRIBE, ResourceType.GROUP, change.group());
-        List<CompletableFuture<List<Part>>> parts = new ArrayList<>();
-        for (Leader leader : led) {
-            parts.add(node.groups()
-                    .changes(leader.stream(), node.read(request.cursor(leader.stream()), led.size()))
-                    .thenApplyAsync(
-                            found -> found.map(page -> part(leader, page, visible)).stream()
-                                    .toList(),
-                            node.background()));
-        }
-        return Futures.concat(parts).thenApply(all -> new ChangesResponse(request.apiKey(), view, leaders, all));
+        return node.changes(
+                request,
+                node.view(image),
+                leaders(image),
+                node.groups()::changes,
+                (leader, page) -> part(leader, page, visible));
     }
 
     private static Part part(Leader leader, ChangeJournal.Page<Change> page, Predicate<Change> visible) {
@@ -66,10 +57,5 @@ final class OffsetChangesHandler extends FeedHandler<ChangesRequest, ChangesResp
             }
         });
         return leaders;
-    }
-
-    @Override
-    public ChangesResponse failure(short version, ChangesRequest request, Errors error) {
-        return new ChangesResponse(request.apiKey(), error);
     }
 }

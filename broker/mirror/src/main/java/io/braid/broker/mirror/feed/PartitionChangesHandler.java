@@ -1,20 +1,18 @@
 package io.braid.broker.mirror.feed;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.feed.BrokerView;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.feed.ChangesRequest;
 import io.braid.broker.feed.ChangesResponse;
 import io.braid.broker.feed.ChangesResponse.Leader;
 import io.braid.broker.feed.ChangesResponse.Part;
-import io.braid.broker.handler.Futures;
+import io.braid.broker.feed.FeedApis;
 import io.braid.broker.shard.ShardChanges;
 import io.braid.broker.shard.ShardChanges.PartitionId;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -22,32 +20,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Handles PartitionChanges: reads the journals of the shards that this broker leads. */
 final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesResponse> {
     PartitionChangesHandler(FeedHandlers node) {
-        super(node, AclOperation.DESCRIBE);
+        super(node, AclOperation.DESCRIBE, error -> new ChangesResponse(FeedApis.PARTITION_CHANGES, error));
     }
 
     @Override
     CompletableFuture<ChangesResponse> respond(Caller caller, ChangesRequest request, Prefixes prefixes) {
         ClusterImage image = node.metadata().image();
-        BrokerView view = node.view(image);
-        List<Leader> leaders = leaders(image, prefixes);
-        List<Leader> led =
-                leaders.stream().filter(one -> one.broker() == view.broker()).toList();
-        List<CompletableFuture<List<Part>>> parts = new ArrayList<>();
-        for (Leader leader : led) {
-            int shard = leader.stream();
-            parts.add(node.shards()
-                    .changes(shard, node.read(request.cursor(shard), led.size()))
-                    .thenApplyAsync(
-                            found -> found.map(changes -> part(shard, changes, prefixes)).stream()
-                                    .toList(),
-                            node.background()));
-        }
-        return Futures.concat(parts).thenApply(all -> new ChangesResponse(request.apiKey(), view, leaders, all));
+        return node.changes(
+                request,
+                node.view(image),
+                leaders(image, prefixes),
+                node.shards()::changes,
+                (leader, changes) -> part(leader.stream(), changes, prefixes));
     }
 
     /** Names the topics by the latest image, because the shard may have reported a topic that was just created. */
@@ -72,10 +60,5 @@ final class PartitionChangesHandler extends FeedHandler<ChangesRequest, ChangesR
                 .filter(shard -> needed || shard.leader() != ShardImage.NO_LEADER)
                 .map(shard -> new Leader(shard.id(), shard.leader(), shard.leaderEpoch()))
                 .toList();
-    }
-
-    @Override
-    public ChangesResponse failure(short version, ChangesRequest request, Errors error) {
-        return new ChangesResponse(request.apiKey(), error);
     }
 }

@@ -7,14 +7,13 @@ import io.braid.broker.feed.RulesResponse.Rule;
 import io.braid.broker.handler.PageCollector;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListRulesPage. */
 final class RulesHandler extends FeedHandler<RulesRequest, RulesResponse> {
     private static final int PAGE_RULES = 2_000;
 
     RulesHandler(FeedHandlers node) {
-        super(node, AclOperation.DESCRIBE_CONFIGS);
+        super(node, AclOperation.DESCRIBE_CONFIGS, RulesResponse::new);
     }
 
     @Override
@@ -27,10 +26,5 @@ final class RulesHandler extends FeedHandler<RulesRequest, RulesResponse> {
         });
         PageCollector.Page<Rule> page = first.page();
         return CompletableFuture.completedFuture(new RulesResponse(page.entries(), page.next()));
-    }
-
-    @Override
-    public RulesResponse failure(short version, RulesRequest request, Errors error) {
-        return new RulesResponse(error);
     }
 }

@@ -20,7 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListSchemasPage. Thread-safe. */
 final class SchemasHandler extends FeedHandler<SchemasRequest, SchemasResponse> {
@@ -28,7 +27,7 @@ final class SchemasHandler extends FeedHandler<SchemasRequest, SchemasResponse> 
     private long lastStamp;
 
     SchemasHandler(FeedHandlers node) {
-        super(node, AclOperation.DESCRIBE);
+        super(node, AclOperation.DESCRIBE, SchemasResponse::new);
     }
 
     @Override
@@ -81,10 +80,5 @@ final class SchemasHandler extends FeedHandler<SchemasRequest, SchemasResponse> 
             lastStamp = node.metadata().runtime().fastRandom().nextLong() | 1;
         }
         return lastStamp;
-    }
-
-    @Override
-    public SchemasResponse failure(short version, SchemasRequest request, Errors error) {
-        return new SchemasResponse(error);
     }
 }

@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Handles ListShardPartitions: reads a page of a shard's partition table, which has no rows for unused partitions. */
 final class ShardPartitionsHandler extends FeedHandler<ShardPartitionsRequest, ShardPartitionsResponse> {
     ShardPartitionsHandler(FeedHandlers node) {
-        super(node, AclOperation.DESCRIBE);
+        super(node, AclOperation.DESCRIBE, ShardPartitionsResponse::new);
     }
 
     @Override
@@ -53,10 +53,5 @@ final class ShardPartitionsHandler extends FeedHandler<ShardPartitionsRequest, S
             next = new Position(new Uuid(beyond.idMsb(), beyond.idLsb()), beyond.partition());
         }
         return new ShardPartitionsResponse(prefixes.select(node.metadata().image(), keys), next);
-    }
-
-    @Override
-    public ShardPartitionsResponse failure(short version, ShardPartitionsRequest request, Errors error) {
-        return new ShardPartitionsResponse(error);
     }
 }

@@ -40,7 +40,7 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
     private volatile HashedRules hashed = new HashedRules(PrefixRules.NONE, 0);
 
     TopicChangesHandler(FeedHandlers node) {
-        super(node, AclOperation.DESCRIBE_CONFIGS);
+        super(node, AclOperation.DESCRIBE_CONFIGS, TopicChangesResponse::new);
         this.configs = new TopicConfigs(node.config().values());
     }
 
@@ -127,10 +127,5 @@ final class TopicChangesHandler extends FeedHandler<TopicChangesRequest, TopicCh
             hashed = known;
         }
         return known.hash();
-    }
-
-    @Override
-    public TopicChangesResponse failure(short version, TopicChangesRequest request, Errors error) {
-        return new TopicChangesResponse(error);
     }
 }

@@ -18,22 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Performs the fetchers' steps on this cluster: positions, appends and recording faults. Owned by the link's thread. */
-final class LocalCopies {
+record LocalCopies(LinkFetcher link, MirrorShardAccess shards, MetadataSource metadata, CopyTotals totals) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalCopies.class);
     private static final long FAULT_RETRY_MS = 1_000;
-
-    private final LinkFetcher link;
-    private final MirrorShardAccess shards;
-    private final MetadataSource metadata;
-    private final CopyTotals totals;
-
-    LocalCopies(LinkFetcher link, MirrorShardAccess shards, MetadataSource metadata, CopyTotals totals) {
-        this.link = link;
-        this.shards = shards;
-        this.metadata = metadata;
-        this.totals = totals;
-    }
 
     private static Collection<List<ActivePartition>> byShard(Collection<ActivePartition> partitions) {
         Map<Integer, List<ActivePartition>> groups = new LinkedHashMap<>();

@@ -27,9 +27,6 @@ public interface SourceChanges extends AutoCloseable {
     @FunctionalInterface
     interface Factory {
 
-        /** Finds no feed, so that the fetcher polls all its partitions in turn. */
-        Factory NONE = (connector, link) -> CompletableFuture.completedFuture(Optional.empty());
-
         /** Returns the source's feed, or empty if it has none. After a failure, the fetcher tries again. */
         CompletableFuture<Optional<SourceChanges>> open(SourceConnector connector, MirrorLink link);
     }

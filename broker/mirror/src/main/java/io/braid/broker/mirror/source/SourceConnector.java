@@ -10,11 +10,13 @@ import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -56,6 +58,18 @@ public final class SourceConnector implements AutoCloseable {
                         settings.clientId(link), CONNECT_TIMEOUT, security.tls(), security.verifiesHostname())
                 .withMemory(largeResponses);
         this.loop = loop;
+    }
+
+    /** Creates a connector on a new event loop, which {@link #closeWithThread} stops. May block and throw like the constructor. */
+    public static SourceConnector withThread(
+            NodeRuntime runtime, String thread, String link, SourceSettings settings, long largeResponseBytes) {
+        EventLoopGroup group = runtime.eventLoops(thread, 1);
+        try {
+            return new SourceConnector(runtime, link, settings, group.next(), new LargeFrames(largeResponseBytes));
+        } catch (RuntimeException e) {
+            var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            throw e;
+        }
     }
 
     /** Returns a catalog builder with the requests that establish a connection. */
@@ -132,5 +146,11 @@ public final class SourceConnector implements AutoCloseable {
     @Override
     public void close() {
         security.close();
+    }
+
+    /** Closes a connector from {@link #withThread}, without waiting for the thread. */
+    public void closeWithThread() {
+        var unused = loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        close();
     }
 }

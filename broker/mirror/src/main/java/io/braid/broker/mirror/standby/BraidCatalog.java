@@ -21,15 +21,13 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * Reads a source by change if it offers Braid's feeds, and otherwise completely, with Kafka's APIs. It checks again from
  * time to time, because the source may be upgraded or grant a permission. Owned by the link's sync thread; blocks.
  */
-public final class BraidCatalog implements SourceCatalog {
+public final class BraidCatalog extends KafkaCatalog {
     private static final long RECHECK_NS = TimeUnit.MINUTES.toNanos(5);
 
     /** Shorter, because a promotion waits for the schemas. */
@@ -38,7 +36,7 @@ public final class BraidCatalog implements SourceCatalog {
     private final NodeRuntime runtime;
     private final MirrorLink link;
     private final SourceSettings settings;
-    private final KafkaCatalog kafka;
+    private final Admin admin;
     private Optional<Feeds> feeds;
     private long recheckAtNs;
     private boolean deniesSchemas;
@@ -47,10 +45,11 @@ public final class BraidCatalog implements SourceCatalog {
 
     /** Implements {@link SourceCatalog.Factory}. */
     public BraidCatalog(NodeRuntime runtime, MirrorLink link, SourceSettings settings, Admin admin) {
+        super(admin);
         this.runtime = runtime;
         this.link = link;
         this.settings = settings;
-        this.kafka = new KafkaCatalog(admin);
+        this.admin = admin;
         open();
     }
 
@@ -58,7 +57,8 @@ public final class BraidCatalog implements SourceCatalog {
     private void open() {
         deniesSchemas = false;
         feeds = FeedSession.open(runtime, link, settings, () -> deniesSchemas = true)
-                .map(session -> new Feeds(session, new TopicFeed(session), new OffsetFeed(session, kafka)));
+                .map(session ->
+                        new Feeds(session, new TopicFeed(session), new OffsetFeed(session, new KafkaCatalog(admin))));
         recheckAtNs = runtime.nowNs() + (deniesSchemas ? DENIED_RECHECK_NS : RECHECK_NS);
     }
 
@@ -84,7 +84,7 @@ public final class BraidCatalog implements SourceCatalog {
 
     @Override
     public boolean topics(Predicate<String> wanted, boolean all, Consumer<List<SourceTopic>> pages) {
-        return read(open -> open.topics().topics(all, pages), () -> kafka.topics(wanted, all, pages));
+        return read(open -> open.topics().topics(all, pages), () -> super.topics(wanted, all, pages));
     }
 
     @Override
@@ -107,32 +107,12 @@ public final class BraidCatalog implements SourceCatalog {
         return feeds.isEmpty();
     }
 
-    @Override
-    public List<SourceTopic> describe(List<String> topics) {
-        return kafka.describe(topics);
-    }
-
-    @Override
-    public Map<String, Integer> replicationFactors(List<String> topics) {
-        return kafka.replicationFactors(topics);
-    }
-
-    @Override
-    public Map<String, Uuid> topicIds(List<String> topics) {
-        return kafka.topicIds(topics);
-    }
-
     /** The last copy of a promotion never relies on the feed. */
     @Override
     public boolean offsets(boolean all, boolean stable, OffsetSink sink) {
         return stable
-                ? kafka.offsets(all, true, sink)
-                : read(open -> open.offsets().read(all, sink), () -> kafka.offsets(all, false, sink));
-    }
-
-    @Override
-    public void offsets(Map<String, List<TopicPartition>> partitions, OffsetSink sink) {
-        kafka.offsets(partitions, sink);
+                ? super.offsets(all, true, sink)
+                : read(open -> open.offsets().read(all, sink), () -> super.offsets(all, false, sink));
     }
 
     @Override

@@ -39,13 +39,13 @@ public final class BraidChanges implements SourceChanges {
     private final ArrayDeque<Change> listed = new ArrayDeque<>();
     private long nextRoundNs;
 
-    private BraidChanges(NodeRuntime runtime, EventLoop loop, List<String> prefixes, FeedBrokers brokers) {
-        this.runtime = runtime;
-        this.loop = loop;
+    private BraidChanges(SourceConnector connector, List<String> prefixes, FeedBrokers brokers) {
+        this.runtime = connector.runtime();
+        this.loop = connector.loop();
         this.prefixes = prefixes;
         this.brokers = brokers;
         this.nextRoundNs = runtime.nowNs();
-        this.rounds = new FeedRounds(runtime, FeedApis.PARTITION_CHANGES, prefixes, brokers, loop, this::list);
+        this.rounds = new FeedRounds(connector, FeedApis.PARTITION_CHANGES, prefixes, brokers, this::list);
     }
 
     /**
@@ -61,9 +61,8 @@ public final class BraidChanges implements SourceChanges {
                         brokers.close();
                     }
                 })
-                .thenApply(offered -> offered
-                        ? Optional.of(new BraidChanges(connector.runtime(), connector.loop(), prefixes, brokers))
-                        : Optional.empty());
+                .thenApply(offered ->
+                        offered ? Optional.of(new BraidChanges(connector, prefixes, brokers)) : Optional.empty());
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.braid.broker.mirror.standby;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangesRequest;
 import io.braid.broker.feed.ChangesResponse;
+import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -54,17 +55,16 @@ final class FeedRounds {
 
     /** @param afterChanges runs for a broker after its changes in each round, before its next request */
     FeedRounds(
-            NodeRuntime runtime,
+            SourceConnector connector,
             short apiKey,
             List<String> prefixes,
             FeedBrokers brokers,
-            EventLoop loop,
             IntFunction<CompletableFuture<Void>> afterChanges) {
-        this.runtime = runtime;
+        this.runtime = connector.runtime();
         this.apiKey = apiKey;
         this.prefixes = prefixes;
         this.brokers = brokers;
-        this.loop = loop;
+        this.loop = connector.loop();
         this.afterChanges = afterChanges;
     }
 

@@ -1,36 +1,29 @@
 package io.braid.broker.mirror.standby;
 
+import io.braid.broker.feed.Change;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
 import io.braid.broker.mirror.sync.SourceCalls;
 import io.braid.image.MirrorLink;
-import io.braid.protocol.network.LargeFrames;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The sync thread's connections to a Braid source, with the event loop that owns them. Methods block. */
-final class FeedSession implements AutoCloseable {
+/**
+ * The sync thread's connections to a Braid source, with the event loop that owns them. Methods block.
+ *
+ * @param brokers the connections, which only the steps of {@link #call} may use
+ */
+record FeedSession(SourceConnector connector, FeedBrokers brokers, List<String> prefixes) implements AutoCloseable {
     private static final long LARGE_RESPONSE_BYTES = 32 << 20;
 
-    private final EventLoopGroup group;
-    private final SourceConnector connector;
-    private final FeedBrokers brokers;
-    private final List<String> prefixes;
-
-    private FeedSession(NodeRuntime runtime, MirrorLink link, SourceSettings settings, EventLoopGroup group) {
-        this.group = group;
-        this.connector = new SourceConnector(
-                runtime, link.name(), settings, group.next(), new LargeFrames(LARGE_RESPONSE_BYTES));
-        this.brokers = new FeedBrokers(connector, link.source().clusterId());
-        this.prefixes = link.prefixes();
-    }
+    /** The outcome of a round, with the changes that have arrived since the previous one. */
+    record Round(boolean current, boolean reset, Set<Change> changes) {}
 
     /**
      * Returns a session, or empty if the link cannot use the source's feeds.
@@ -39,21 +32,19 @@ final class FeedSession implements AutoCloseable {
      */
     static Optional<FeedSession> open(
             NodeRuntime runtime, MirrorLink link, SourceSettings settings, Runnable onSchemasDenied) {
-        EventLoopGroup group = runtime.eventLoops("braid-mirror-feed-" + link.name(), 1);
-        FeedSession session = null;
+        SourceConnector connector = SourceConnector.withThread(
+                runtime, "braid-mirror-feed-" + link.name(), link.name(), settings, LARGE_RESPONSE_BYTES);
+        FeedSession session = new FeedSession(
+                connector, new FeedBrokers(connector, link.source().clusterId()), link.prefixes());
         boolean offered = false;
         try {
-            FeedSession opened = new FeedSession(runtime, link, settings, group);
-            session = opened;
-            offered = opened.call("open the change feed", () -> opened.brokers.offers(opened::probe));
-            if (opened.brokers.deniesSchemas()) {
+            offered = session.call("open the change feed", () -> session.brokers.offers(session::probe));
+            if (session.brokers.deniesSchemas()) {
                 onSchemasDenied.run();
             }
-            return offered ? Optional.of(opened) : Optional.empty();
+            return offered ? Optional.of(session) : Optional.empty();
         } finally {
-            if (session == null) {
-                stop(group);
-            } else if (!offered) {
+            if (!offered) {
                 session.close();
             }
         }
@@ -64,11 +55,6 @@ final class FeedSession implements AutoCloseable {
         return new TopicChangesRequest(broker, prefixes, Long.MAX_VALUE, "");
     }
 
-    /** Returns the connections, which only the steps of {@link #call} may use. */
-    FeedBrokers brokers() {
-        return brokers;
-    }
-
     NodeRuntime runtime() {
         return connector.runtime();
     }
@@ -77,8 +63,15 @@ final class FeedSession implements AutoCloseable {
         return connector.loop();
     }
 
-    List<String> prefixes() {
-        return prefixes;
+    /** Starts to follow a feed without listing its state. */
+    FeedRounds follow(short apiKey) {
+        return new FeedRounds(connector, apiKey, prefixes, brokers, broker -> CompletableFuture.completedFuture(null));
+    }
+
+    /** Runs a round. After a reset, the caller must read the entire state. */
+    Round run(String action, FeedRounds rounds) {
+        return call(action, () -> rounds.run()
+                .thenApply(current -> new Round(current, rounds.positions().takeResets(), rounds.take())));
     }
 
     /**
@@ -94,11 +87,6 @@ final class FeedSession implements AutoCloseable {
     @Override
     public void close() {
         loop().execute(brokers::close);
-        stop(group);
-        connector.close();
-    }
-
-    private static void stop(EventLoopGroup group) {
-        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        connector.closeWithThread();
     }
 }

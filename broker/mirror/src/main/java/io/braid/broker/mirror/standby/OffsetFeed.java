@@ -8,9 +8,7 @@ import io.braid.broker.mirror.sync.SyncException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 
@@ -18,8 +16,6 @@ import org.apache.kafka.common.TopicPartition;
 final class OffsetFeed {
     /** The time for which coordinators may be unavailable, as during a failover, before the status reports it. */
     private static final long STALE_NS = TimeUnit.SECONDS.toNanos(30);
-
-    private record Round(boolean current, boolean reset, Set<Change> changes) {}
 
     private final FeedSession session;
     private final KafkaCatalog kafka;
@@ -30,19 +26,12 @@ final class OffsetFeed {
         this.session = session;
         this.kafka = kafka;
         this.currentNs = session.runtime().nowNs();
-        this.rounds = new FeedRounds(
-                session.runtime(),
-                FeedApis.OFFSET_CHANGES,
-                session.prefixes(),
-                session.brokers(),
-                session.loop(),
-                broker -> CompletableFuture.completedFuture(null));
+        this.rounds = session.follow(FeedApis.OFFSET_CHANGES);
     }
 
     /** Implements {@link SourceCatalog#offsets}. The cursors precede a complete read, so no commit falls in between. */
     boolean read(boolean all, SourceCatalog.OffsetSink sink) {
-        Round round = session.call("read the changed offsets", () -> rounds.run()
-                .thenApply(current -> new Round(current, rounds.positions().takeResets(), rounds.take())));
+        FeedSession.Round round = session.run("read the changed offsets", rounds);
         boolean complete = all || round.reset();
         if (complete) {
             kafka.offsets(true, false, sink);

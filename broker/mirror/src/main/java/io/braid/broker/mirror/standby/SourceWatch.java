@@ -9,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.TopicPartition;
@@ -19,20 +18,12 @@ public final class SourceWatch implements AutoCloseable {
     private static final long CURRENT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private record Round(boolean current, boolean reset, List<TopicPartition> changes) {}
-
     private final FeedSession session;
     private final FeedRounds rounds;
 
     private SourceWatch(FeedSession session) {
         this.session = session;
-        this.rounds = new FeedRounds(
-                session.runtime(),
-                FeedApis.PARTITION_CHANGES,
-                session.prefixes(),
-                session.brokers(),
-                session.loop(),
-                broker -> CompletableFuture.completedFuture(null));
+        this.rounds = session.follow(FeedApis.PARTITION_CHANGES);
     }
 
     /** Returns a watch, or empty if the link cannot use the source's feeds. */
@@ -49,27 +40,19 @@ public final class SourceWatch implements AutoCloseable {
         Set<TopicPartition> changed = new HashSet<>();
         long startNs = session.runtime().nowNs();
         do {
-            Round round = session.call(
-                    "read the changed partitions", () -> rounds.run().thenApply(this::take));
+            FeedSession.Round round = session.run("read the changed partitions", rounds);
             if (round.reset() && !first) {
                 break;
             }
-            round.changes().stream().filter(one -> scope.contains(one.topic())).forEach(changed::add);
+            round.changes().stream()
+                    .filter(one -> scope.contains(one.topic()))
+                    .forEach(one -> changed.add(new TopicPartition(one.topic(), one.partition())));
             if (round.current()) {
                 return Optional.of(List.copyOf(changed));
             }
             LockSupport.parkNanos(PAUSE_NS);
         } while (session.runtime().nowNs() - startNs < CURRENT_TIMEOUT_NS && changed.size() < FeedRounds.MAX_WAITING);
         return Optional.empty();
-    }
-
-    private Round take(boolean current) {
-        return new Round(
-                current,
-                rounds.positions().takeResets(),
-                rounds.take().stream()
-                        .map(change -> new TopicPartition(change.topic(), change.partition()))
-                        .toList());
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.braid.broker.handler.CommandItems;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,7 +27,7 @@ final class AccessSync {
 
     void run(Admin admin) {
         SyncNotes found = new SyncNotes();
-        SourceAccess source = new SourceAccess(admin, local.in(local.image()).prefixes(), found::add);
+        SourceAccess source = new SourceAccess(admin, local.link().prefixes(), found::add);
         source.acls().ifPresent(scope -> {
             ClusterImage image = local.image();
             AclChanges changes = new AclChanges(image, local.in(image), scope.acls(), found::add);
@@ -52,7 +51,7 @@ final class AccessSync {
     /** Submits commands in order, until one fails entirely. */
     private void submit(List<Command> commands, Kind kind, SyncNotes found) {
         for (Command command : commands) {
-            CommandResult result = local.submit(new Command.Mirror(local.id(), new MirrorChange.Sync(command)));
+            CommandResult result = local.sync(command);
             CommandItems.of(result, 1).stream()
                     .filter(item -> !item.ok()
                             && !(result.ok()

@@ -18,11 +18,8 @@ import io.braid.broker.view.LeaderSnapshots;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.PartitionView;
-import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,39 +28,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Routes a driver's requests to leaders and coordinators, and serves the requests of other drivers. Thread-safe. */
-final class ClusterOffsets implements OffsetTarget {
+record ClusterOffsets(LinkSyncs.Node node) implements OffsetTarget {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long IMAGE_TIMEOUT_MS = 5_000;
 
-    private final LinkSyncs.Node node;
-
-    ClusterOffsets(LinkSyncs.Node node) {
-        this.node = node;
-    }
-
     void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> reply(
-                        context, serve((OffsetRangesRequest) context.body()).thenApply(OffsetRangesResponse::new)),
-                ReplicationApis.OFFSET_RANGES);
-        handlers.register(
-                context -> reply(
-                        context, serve((CopyOffsetsRequest) context.body()).thenApply(CopyOffsetsResponse::new)),
-                ReplicationApis.COPY_OFFSETS);
-        handlers.register(
-                context -> reply(context, serve((LinkOffsetsRequest) context.body())), ReplicationApis.LINK_OFFSETS);
-    }
-
-    private static void reply(RequestContext context, CompletableFuture<? extends ApiMessage> response) {
-        var unused = response.thenAccept(context::reply);
+        handlers.respond(ReplicationApis.OFFSET_RANGES, OffsetRangesRequest.class, this::serve);
+        handlers.respond(ReplicationApis.COPY_OFFSETS, CopyOffsetsRequest.class, this::serve);
+        handlers.respond(ReplicationApis.LINK_OFFSETS, LinkOffsetsRequest.class, this::serve);
     }
 
     // ---- the driver's side
@@ -76,11 +56,8 @@ final class ClusterOffsets implements OffsetTarget {
                 .orElse(-1);
         return scatter(partitions, leader, Range.UNKNOWN, (broker, part) -> {
             OffsetRangesRequest request = new OffsetRangesRequest(image.clusterId(), part);
-            return broker == node.nodeId()
-                    ? serve(request)
-                    : node.peers()
-                            .send(broker, ReplicationApis.OFFSET_RANGES, request, TIMEOUT)
-                            .thenApply(response -> ((OffsetRangesResponse) response).ranges());
+            return send(broker, request, OffsetRangesResponse.class, this::serve)
+                    .thenApply(OffsetRangesResponse::ranges);
         });
     }
 
@@ -103,11 +80,8 @@ final class ClusterOffsets implements OffsetTarget {
         var sender = new CopyOffsetsRequest.Sender(image.clusterId(), linkId, node.nodeId(), image.version(), last);
         return scatter(groups, coordinator, Result.RETRY, (broker, part) -> {
             CopyOffsetsRequest request = new CopyOffsetsRequest(sender, part);
-            return broker == node.nodeId()
-                    ? serve(request)
-                    : node.peers()
-                            .send(broker, ReplicationApis.COPY_OFFSETS, request, TIMEOUT)
-                            .thenApply(response -> ((CopyOffsetsResponse) response).results());
+            return send(broker, request, CopyOffsetsResponse.class, this::serve)
+                    .thenApply(CopyOffsetsResponse::results);
         });
     }
 
@@ -118,8 +92,11 @@ final class ClusterOffsets implements OffsetTarget {
         for (int broker : new TreeSet<>(coordinators)) {
             LinkOffsetsRequest.Cursor from = LinkOffsetsRequest.Cursor.START;
             do {
+                LinkOffsetsRequest request = new LinkOffsetsRequest(linkId, image.version(), from);
                 LinkOffsetsResponse page = LocalLink.await(
-                        "reach broker " + broker, send(broker, new LinkOffsetsRequest(linkId, image.version(), from)));
+                        "reach broker " + broker,
+                        send(broker, request, LinkOffsetsResponse.class, this::serve)
+                                .exceptionally(failure -> new LinkOffsetsResponse()));
                 if (!page.available()) {
                     return false;
                 }
@@ -138,13 +115,11 @@ final class ClusterOffsets implements OffsetTarget {
                 .toList();
     }
 
-    private CompletableFuture<LinkOffsetsResponse> send(int broker, LinkOffsetsRequest request) {
+    private <Q extends ApiMessage, R> CompletableFuture<R> send(
+            int broker, Q request, Class<R> type, Function<Q, CompletableFuture<R>> here) {
         return broker == node.nodeId()
-                ? serve(request)
-                : node.peers()
-                        .send(broker, request.apiKey(), request, TIMEOUT)
-                        .thenApply(LinkOffsetsResponse.class::cast)
-                        .exceptionally(failure -> new LinkOffsetsResponse());
+                ? here.apply(request)
+                : node.peers().send(broker, request.apiKey(), request, TIMEOUT).thenApply(type::cast);
     }
 
     /** Sends each broker its items concurrently, and returns the results in the order of the items. */
@@ -153,26 +128,20 @@ final class ClusterOffsets implements OffsetTarget {
             ToIntFunction<T> brokerOf,
             R failed,
             BiFunction<Integer, List<T>, CompletableFuture<List<R>>> send) {
-        Map<Integer, List<Integer>> indexes = IntStream.range(0, items.size())
-                .boxed()
-                .collect(Collectors.groupingBy(index -> brokerOf.applyAsInt(items.get(index))));
-        Map<Integer, CompletableFuture<List<R>>> sent = new HashMap<>();
-        indexes.forEach((broker, part) -> sent.put(
-                broker,
-                send.apply(broker, part.stream().map(items::get).toList()).exceptionally(failure -> List.of())));
-        List<R> results = new ArrayList<>(Collections.nCopies(items.size(), failed));
-        indexes.forEach((broker, part) -> {
-            List<R> received = LocalLink.await("reach broker " + broker, sent.get(broker));
-            for (int i = 0; received.size() == part.size() && i < part.size(); i++) {
-                results.set(part.get(i), received.get(i));
-            }
-        });
-        return results;
+        var results = Scatter.inOrder(items, brokerOf, (broker, part) -> send.apply(broker, part)
+                .exceptionally(failure -> List.of())
+                .thenApply(received ->
+                        received.size() == part.size() ? received : Collections.nCopies(part.size(), failed)));
+        return LocalLink.await("reach the brokers", results);
     }
 
     // ---- the serving side. A failure yields an empty list, which the driver retries.
 
-    private CompletableFuture<List<Range>> serve(OffsetRangesRequest request) {
+    private CompletableFuture<OffsetRangesResponse> serve(OffsetRangesRequest request) {
+        return orEmpty(read(request)).thenApply(OffsetRangesResponse::new);
+    }
+
+    private CompletableFuture<List<Range>> read(OffsetRangesRequest request) {
         ClusterImage image = node.metadata().image();
         if (!request.clusterId().equals(image.clusterId())) {
             return CompletableFuture.completedFuture(List.of());
@@ -184,7 +153,7 @@ final class ClusterOffsets implements OffsetTarget {
             found.set(i, Range.UNKNOWN);
             reads.add(i, partitions.get(i).topicId(), partitions.get(i).partition());
         }
-        return orEmpty(reads.forEachSettled(
+        return reads.forEachSettled(
                         node.background(),
                         (snapshot, index) -> found.set(
                                 index,
@@ -196,20 +165,24 @@ final class ClusterOffsets implements OffsetTarget {
                                                 : -1,
                                         snapshot.logEndOffset())))
                 .thenApply(done ->
-                        IntStream.range(0, found.length()).mapToObj(found::get).toList()));
+                        IntStream.range(0, found.length()).mapToObj(found::get).toList());
     }
 
-    private CompletableFuture<List<Result>> serve(CopyOffsetsRequest request) {
+    private CompletableFuture<CopyOffsetsResponse> serve(CopyOffsetsRequest request) {
+        return orEmpty(apply(request)).thenApply(CopyOffsetsResponse::new);
+    }
+
+    private CompletableFuture<List<Result>> apply(CopyOffsetsRequest request) {
         CopyOffsetsRequest.Sender sender = request.sender();
         if (!sender.clusterId().equals(node.metadata().image().clusterId())) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return orEmpty(node.metadata()
+        return node.metadata()
                 .awaitImage(image -> image.version() >= sender.imageVersion(), IMAGE_TIMEOUT_MS)
                 .thenCompose(current -> Futures.concat(request.groups().stream()
                         .map(group -> current ? copy(sender, group) : CompletableFuture.completedFuture(Result.RETRY))
                         .map(result -> result.thenApply(List::of))
-                        .toList())));
+                        .toList()));
     }
 
     private CompletableFuture<LinkOffsetsResponse> serve(LinkOffsetsRequest request) {

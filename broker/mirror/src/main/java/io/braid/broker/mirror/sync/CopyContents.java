@@ -14,7 +14,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /** Finds out from their leaders whether orphaned copies have records. Stateless; blocks. */
-public final class CopyContents {
+public record CopyContents(Uuid linkId, Ends ends, Function<List<Partition>, List<Range>> ranges) {
     private static final int PAGE = 2_000;
 
     /** Reads the committed ends of partitions, after their leaders have applied an image. */
@@ -28,16 +28,6 @@ public final class CopyContents {
         EMPTY,
         UNKNOWN,
         HAS_RECORDS
-    }
-
-    private final Uuid linkId;
-    private final Ends ends;
-    private final Function<List<Partition>, List<Range>> ranges;
-
-    CopyContents(Uuid linkId, Ends ends, Function<List<Partition>, List<Range>> ranges) {
-        this.linkId = linkId;
-        this.ends = ends;
-        this.ranges = ranges;
     }
 
     /** Returns the states by topic id. They are final, because leaders with this image append nothing to the orphans. */

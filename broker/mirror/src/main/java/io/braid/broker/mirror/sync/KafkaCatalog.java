@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Reads a source completely on every call, with APIs that Kafka 2.4 has. Does not close the admin client. */
-public final class KafkaCatalog implements SourceCatalog {
+public class KafkaCatalog implements SourceCatalog {
     static final int PAGE = 1_000;
 
     private final Admin admin;

@@ -82,7 +82,7 @@ final class LateRecords {
 
     /** Checks the next page, and returns the pause before the following one. A page that fails waits for the next sweep. */
     long run(Admin source, Supplier<SourceCatalog> catalogs) {
-        local.in(local.image())
+        local.link()
                 .promoted()
                 .scopes()
                 .forEach(scope ->
@@ -100,7 +100,7 @@ final class LateRecords {
             return PAGE_PAUSE_MS;
         }
         try (SourceCatalog catalog = catalogs.get()) {
-            MirrorLink link = local.in(local.image());
+            MirrorLink link = local.link();
             catalog.topics(name -> isWatched(link, name), true, page -> checkUncopied(link, page, source));
             notes = incomplete ? notes : ofSweep;
         } finally {
@@ -170,7 +170,7 @@ final class LateRecords {
     }
 
     private void describe(List<TopicImage> topics, Admin source) {
-        MirrorLink link = local.in(local.image());
+        MirrorLink link = local.link();
         lastTopic = topics.isEmpty() ? lastTopic : topics.get(topics.size() - 1).name();
         List<TopicImage> copies = topics.stream()
                 .filter(topic -> link.created(topic) && !wasForced(link, TopicScope.topic(topic.name())))

@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 
 /** A broker's part in synchronization: it serves other drivers, and starts the links that it drives. Thread-safe. */
-public final class LinkSyncs {
+public record LinkSyncs(
+        Node node, TopicDiscovery discovery, Access access, CopyContents.Ends ends, TopicSettingsCache settings) {
     /** This cluster's queues. */
     @FunctionalInterface
     public interface Queues {
@@ -60,55 +61,18 @@ public final class LinkSyncs {
      */
     public record Access(boolean enforced, boolean allowsWithoutAcl, Predicate<String> hasUser) {}
 
-    private final MetadataSource metadata;
-    private final ClusterOffsets offsets;
-    private final TopicDiscovery discovery;
-    private final Access access;
-    private final CopyContents.Ends ends;
-    private final TopicSettingsCache settings;
-    private final SchemaQuota schemaQuota;
-    private final long eraseDelayMs;
-
-    /** Starts no thread. */
-    public LinkSyncs(
-            Node node, TopicDiscovery discovery, Access access, CopyContents.Ends ends, TopicSettingsCache settings) {
-        this.ends = ends;
-        this.settings = settings;
-        this.metadata = node.metadata();
-        this.schemaQuota = node.schemaQuota();
-        this.eraseDelayMs = node.eraseDelayMs();
-        this.offsets = new ClusterOffsets(node);
-        this.discovery = discovery;
-        this.access = access;
-    }
-
     public void addTo(PeerHandlers handlers) {
-        offsets.addTo(handlers);
+        new ClusterOffsets(node).addTo(handlers);
     }
 
     /** Queries the leaders of any partitions of this cluster. Blocks. */
     public List<OffsetRangesResponse.Range> ranges(List<OffsetRangesRequest.Partition> partitions) {
-        return offsets.ranges(partitions);
+        return new ClusterOffsets(node).ranges(partitions);
     }
 
     /** Starts the synchronization of a link that this broker drives. */
     public LinkSync start(MirrorLink link, SourceCatalog.Factory catalogs, PermittedLogins logins) {
-        LocalLink local = new LocalLink(link.id(), metadata);
-        return SyncThread.start(
-                metadata.runtime(),
-                link.name(),
-                new SyncRounds(
-                        local,
-                        catalogs,
-                        logins,
-                        new TopicSync(
-                                local,
-                                discovery,
-                                new Orphans(local, new CopyContents(link.id(), ends, offsets::ranges), settings)),
-                        new OffsetSync(local, offsets, metadata.runtime()::steadyMs),
-                        new AccessSync(local, access),
-                        new SchemaSync(local, schemaQuota),
-                        new ErasureSync(local, eraseDelayMs),
-                        new LateRecords(local, offsets)));
+        LocalLink local = new LocalLink(link.id(), node.metadata());
+        return LinkSync.start(node.runtime(), link.name(), new SyncRounds(local, this, catalogs, logins));
     }
 }

@@ -3,6 +3,7 @@ package io.braid.broker.mirror.sync;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -42,6 +43,16 @@ record LocalLink(Uuid id, MetadataSource metadata) {
                     + (result.message().isEmpty() ? result.error().message() : result.message()));
         }
         return result;
+    }
+
+    /** Returns the link in the current image; see {@link #in}. */
+    MirrorLink link() {
+        return in(image());
+    }
+
+    /** Like {@link #submit}, for a change that the link copies from its source. */
+    CommandResult sync(Command command) {
+        return submit(new Command.Mirror(id, new MirrorChange.Sync(command)));
     }
 
     /** Waits for an operation on this cluster, which must have its own timeout. */

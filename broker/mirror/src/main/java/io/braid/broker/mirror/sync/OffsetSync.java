@@ -55,7 +55,7 @@ final class OffsetSync {
 
     /** Runs one round, and returns whether it read every offset. */
     boolean run(SourceCatalog catalog) {
-        MirrorLink link = local.in(local.image());
+        MirrorLink link = local.link();
         OffsetPass earlier = link.generation() == generation ? previous : null;
         generation = link.generation();
         previous = null;
@@ -93,8 +93,7 @@ final class OffsetSync {
     /** Implements {@link LinkSync#finishOffsets}. */
     List<SyncNote> finish(SourceCatalog catalog, Predicate<String> topics) {
         reset(); // a catalog that reads by change now skips the changes to other topics
-        OffsetPass pass =
-                new OffsetPass(local, target, catalog, absent, topics.and(local.in(local.image())::selects), true);
+        OffsetPass pass = new OffsetPass(local, target, catalog, absent, topics.and(local.link()::selects), true);
         catalog.offsets(true, true, pass);
         pass.flush();
         boolean compared = false;

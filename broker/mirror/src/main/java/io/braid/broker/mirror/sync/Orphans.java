@@ -129,8 +129,7 @@ final class Orphans {
                     changes.add(pin(old, earlier));
                     checkLater(source);
                 }));
-        Claims.commands(changes)
-                .forEach(command -> local.submit(new Command.Mirror(local.id(), new MirrorChange.Sync(command))));
+        Claims.commands(changes).forEach(local::sync);
     }
 
     private ConfigChange pin(TopicImage copy, ClusterImage image) {

@@ -10,7 +10,6 @@ import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.ConfigChange.Operation;
-import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MirrorLink;
@@ -88,7 +87,7 @@ final class RuleSync {
             }
         }
         for (Command command : Claims.commands(changes)) {
-            CommandItems.of(local.submit(new Command.Mirror(local.id(), new MirrorChange.Sync(command))), 1).stream()
+            CommandItems.of(local.sync(command), 1).stream()
                     .filter(item -> !item.ok())
                     .forEach(item -> found.add(
                             Kind.SETTING,

@@ -28,8 +28,6 @@ public interface SourceCatalog extends AutoCloseable {
     /** Opens the catalog of a source, again after each change to the link's addresses, settings or prefixes. */
     @FunctionalInterface
     interface Factory {
-        /** Reads every source with Kafka's APIs. */
-        Factory KAFKA = (link, settings, admin) -> new KafkaCatalog(admin);
 
         /** May block. The admin client stays open for as long as the catalog. */
         SourceCatalog open(MirrorLink link, SourceSettings settings, Admin admin);

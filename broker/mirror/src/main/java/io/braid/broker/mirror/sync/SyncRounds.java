@@ -72,25 +72,18 @@ final class SyncRounds implements AutoCloseable {
     /** The status once all topics are promoted, when only late records matter. */
     private volatile SyncStatus finishedStatus = SyncStatus.STARTING;
 
-    SyncRounds(
-            LocalLink local,
-            SourceCatalog.Factory catalogs,
-            PermittedLogins logins,
-            TopicSync topics,
-            OffsetSync offsets,
-            AccessSync access,
-            SchemaSync schemas,
-            ErasureSync erasures,
-            LateRecords late) {
+    SyncRounds(LocalLink local, LinkSyncs broker, SourceCatalog.Factory catalogs, PermittedLogins logins) {
         this.local = local;
         this.catalogs = catalogs;
         this.logins = logins;
-        this.topics = topics;
-        this.offsets = offsets;
-        this.access = access;
-        this.schemas = schemas;
-        this.erasures = erasures;
-        this.late = late;
+        OffsetTarget target = new ClusterOffsets(broker.node());
+        CopyContents contents = new CopyContents(local.id(), broker.ends(), target::ranges);
+        topics = new TopicSync(local, broker.discovery(), new Orphans(local, contents, broker.settings()));
+        offsets = new OffsetSync(local, target, local.runtime()::steadyMs);
+        access = new AccessSync(local, broker.access());
+        schemas = new SchemaSync(local, broker.node().schemaQuota());
+        erasures = new ErasureSync(local, broker.node().eraseDelayMs());
+        late = new LateRecords(local, target);
         topicRounds = new Schedule(INTERVAL_MS, this::syncTopics);
         offsetRounds = new Schedule(INTERVAL_MS, this::syncOffsets);
         accessRounds = new Schedule(ACCESS_INTERVAL_MS, this::syncAccess);
@@ -152,7 +145,7 @@ final class SyncRounds implements AutoCloseable {
         long pauseMs = MAX_PAUSE_MS;
         try {
             Admin admin = connect().admin();
-            MirrorLink link = local.in(local.image());
+            MirrorLink link = local.link();
             // A listing with the link's own catalog would consume the changes that its rounds need.
             pauseMs = late.run(admin, () -> catalogs.open(link, logins.settingsOf(link.source()), admin));
         } catch (RuntimeException e) {
@@ -211,7 +204,7 @@ final class SyncRounds implements AutoCloseable {
 
     /** Returns the clients, after checking that the address still leads to the link's cluster. */
     private Source connect() {
-        MirrorLink link = local.in(local.image());
+        MirrorLink link = local.link();
         if (source == null || !isCurrent(link)) {
             disconnect();
             SourceSettings settings = logins.settingsOf(link.source());

@@ -41,34 +41,17 @@ import org.apache.kafka.common.internals.Topic;
  * <p>A copy has at least the source's replication factor, as far as the brokers allow, and keeps all records if the
  * source's settings are unreadable. A copy of a Braid topic uses the same class of pool, so that the same views can
  * cover it.
+ *
+ * @param randomIds provides the ids of topics whose source has none
  */
-public final class TopicDiscovery {
+public record TopicDiscovery(
+        int nodeId, TopicConfigs configs, TopicDefaults defaults, PoolPolicy policy, Supplier<Uuid> randomIds) {
     private static final int DEFAULT_REPLICAS = 3;
     private static final String DELETED = CopyFault.DELETED.label();
     private static final String RECREATED = CopyFault.RECREATED.label();
 
     /** A command, with the topic of each item of its result. */
     public record Step(Command command, List<String> topics) {}
-
-    private final int nodeId;
-    private final TopicConfigs configs;
-    private final TopicDefaults defaults;
-    private final PoolPolicy policy;
-    private final Supplier<Uuid> randomIds;
-
-    /**
-     * Creates the rules of one broker.
-     *
-     * @param randomIds provides the ids of topics whose source has none
-     */
-    public TopicDiscovery(
-            int nodeId, TopicConfigs configs, TopicDefaults defaults, PoolPolicy policy, Supplier<Uuid> randomIds) {
-        this.nodeId = nodeId;
-        this.configs = configs;
-        this.defaults = defaults;
-        this.policy = policy;
-        this.randomIds = randomIds;
-    }
 
     /** Returns whether a source topic with this id is the one that the local topic was copied from, as far as ids tell. */
     static boolean isSourceOf(Uuid sourceId, TopicImage copy) {

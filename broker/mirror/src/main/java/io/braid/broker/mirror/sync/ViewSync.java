@@ -2,7 +2,6 @@ package io.braid.broker.mirror.sync;
 
 import io.braid.controller.Command;
 import io.braid.controller.ConfigChange;
-import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
 import io.braid.image.MirrorLink;
 import io.braid.image.TopicImage;
@@ -64,7 +63,7 @@ final class ViewSync {
         }
         if (!deleted.isEmpty()
                 && local.submit(new Command.DeleteTopics(deleted)).ok()) {
-            submit(released);
+            Claims.commands(released).forEach(local::sync);
         }
     }
 
@@ -82,15 +81,10 @@ final class ViewSync {
                     .filter(view -> link.selects(view.name()) && !isCopy(image, view))
                     .ifPresent(view -> changes.add(claims.set(view.name(), claimOf(view, source))));
         }
-        submit(changes);
+        Claims.commands(changes).forEach(local::sync);
     }
 
     private static Map<String, String> claimOf(TopicImage view, SourceTopic source) {
         return Map.of(ID, view.id().toString(), SOURCE_ID, source.id().toString());
-    }
-
-    private void submit(List<ConfigChange> changes) {
-        Claims.commands(changes)
-                .forEach(command -> local.submit(new Command.Mirror(local.id(), new MirrorChange.Sync(command))));
     }
 }
