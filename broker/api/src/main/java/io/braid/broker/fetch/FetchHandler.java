@@ -8,6 +8,7 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PartitionLeaderHints;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
@@ -80,7 +81,6 @@ public final class FetchHandler implements ApiHandler {
                 shardId -> shards.confirmLeader(shardId, LeaderEpochs.MAX_WAIT_MS),
                 new TopicNames(),
                 new SkippedRecords(metadata.runtime()),
-                null,
                 new ReplicaSelector(brokerId, rackAware),
                 readers,
                 PooledByteBufAllocator.DEFAULT,
@@ -171,28 +171,26 @@ public final class FetchHandler implements ApiHandler {
     }
 
     /** The fetches of one connection, in order. Owned by its event loop. */
-    private static final class Client {
+    private final class Client {
         final EventExecutor eventLoop;
-        final FetchService service;
+        final ReaderTrails.Reader consumer;
+        final FetchBudget budget;
         final FetchSessions sessions;
-        final ViewConsumers.Connection views;
+        final ViewConsumers.Connection views = viewConsumers.new Connection();
         final ArrayDeque<RequestContext> fetches = new ArrayDeque<>();
         FetchRound round;
 
-        Client(EventExecutor eventLoop, FetchService service, FetchSessions sessions, ViewConsumers.Connection views) {
-            this.views = views;
-            this.service = service;
-            this.eventLoop = eventLoop;
-            this.sessions = sessions;
+        Client(ConnectionState connection, Caller caller) {
+            this.eventLoop = connection.eventLoop();
+            this.consumer = SkippedRecords.newReader(caller);
+            this.budget = service.budget().forConnection(caller.principal());
+            this.sessions =
+                    new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal());
         }
     }
 
     private Client newClient(ConnectionState connection, Caller caller) {
-        Client client = new Client(
-                connection.eventLoop(),
-                service.forConnection(caller),
-                new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal()),
-                viewConsumers.new Connection());
+        Client client = new Client(connection, caller);
         connection.put(client);
         connection.onClose(() -> {
             if (client.round != null) {
@@ -288,7 +286,7 @@ public final class FetchHandler implements ApiHandler {
         int maxBytes = Math.min(request.maxBytes(), service.limits().maxResponseBytes());
         int minBytes = session.size() == 0 && !keeps ? 0 : Math.min(request.minBytes(), maxBytes);
         client.round = new FetchRound(
-                client.service,
+                service,
                 session,
                 client.eventLoop,
                 new FetchParams(
@@ -306,7 +304,9 @@ public final class FetchHandler implements ApiHandler {
                         topic -> authorizer.allowsReadOfCovered(caller, topic),
                         request.rackId(),
                         ctx.listener(),
-                        replicaId(request) == VERIFIER),
+                        replicaId(request) == VERIFIER,
+                        client.consumer,
+                        client.budget),
                 quotas.apply(ctx),
                 found -> {
                     for (FetchPartition p : found) {

@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.shard.ReaderTrails;
 import io.braid.image.TopicImage;
 import java.util.function.Predicate;
 
@@ -17,6 +18,8 @@ import java.util.function.Predicate;
  * @param rack the client's rack, or an empty string
  * @param listener the listener that the client connected to
  * @param verifies whether the client compares the replicas of partitions, as kafka-replica-verification does
+ * @param consumer the identity under which the records that the connection misses are reported
+ * @param budget the connection's view of the budget for unsent records
  */
 record FetchParams(
         boolean keepsInterests,
@@ -29,7 +32,9 @@ record FetchParams(
         Predicate<TopicImage> mayReadCovered,
         String rack,
         String listener,
-        boolean verifies) {
+        boolean verifies,
+        ReaderTrails.Reader consumer,
+        FetchBudget budget) {
 
     /** Returns whether a follower may serve the fetch. */
     boolean readsFromFollower() {

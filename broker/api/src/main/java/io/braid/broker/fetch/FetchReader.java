@@ -1,5 +1,6 @@
 package io.braid.broker.fetch;
 
+import io.braid.broker.shard.ResolvedPartition;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
@@ -8,7 +9,6 @@ import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -25,14 +25,6 @@ final class FetchReader {
 
     /** The number of partitions with data that get their share of the response strictly in the order of the request. */
     private static final int IN_REQUEST_ORDER = 128;
-
-    private static final Comparator<FetchPartition> KEY_ORDER = (one, other) -> {
-        int order = Integer.compare(one.shardId(), other.shardId());
-        order = order != 0 ? order : one.topicId().compareTo(other.topicId());
-        return order != 0
-                ? order
-                : Integer.compare(one.key().partition(), other.key().partition());
-    };
 
     private FetchReader() {}
 
@@ -156,7 +148,7 @@ final class FetchReader {
                 break; // the other partitions come first in the next round
             }
             List<FetchPartition> next = withData.subList(done, (int) Math.min(withData.size(), done + likelyToFit));
-            next.sort(KEY_ORDER);
+            next.sort(ResolvedPartition::compareByKey);
             total = readEach(next, total, maxBytes, allocator);
             done += next.size();
         }

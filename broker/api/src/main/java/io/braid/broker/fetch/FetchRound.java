@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -36,10 +37,6 @@ import org.apache.kafka.common.protocol.Errors;
  * records. It starts another pass when the shards have signaled enough new bytes to the session, or at its deadline.
  */
 final class FetchRound {
-    /** Receives the partitions of the response with their records, at most once. */
-    interface Responder {
-        void respond(List<FetchPartition> partitions);
-    }
 
     /** The event loop itself takes the snapshots of up to this many partitions if their shard threads are idle. */
     private static final int FEW_PARTITIONS = 128;
@@ -52,7 +49,10 @@ final class FetchRound {
     private final EventExecutor eventLoop;
     private final FetchParams params;
     private final ReadQuota quota;
-    private final Responder responder;
+
+    /** Receives the partitions of the response with their records, at most once. */
+    private final Consumer<List<FetchPartition>> responder;
+
     private final LongPoll poll;
 
     /** The partitions that were unknown or denied on arrival. As in Kafka, their errors do not end the wait. */
@@ -76,7 +76,7 @@ final class FetchRound {
             EventExecutor eventLoop,
             FetchParams params,
             ReadQuota quota,
-            Responder responder) {
+            Consumer<List<FetchPartition>> responder) {
         this.service = service;
         this.session = session;
         this.eventLoop = eventLoop;
@@ -235,7 +235,7 @@ final class FetchRound {
             // A view stores nothing to compare, and only the leader serves it.
             p.reject(topic.get().id(), Errors.INVALID_TOPIC_EXCEPTION);
         } else {
-            p.source(FetchSource.of(topic.get(), params.committed(), p.source(), service));
+            p.source(FetchSource.of(topic.get(), params, p.source(), service));
             p.locate(topic.get(), key.byId() ? key.topicId() : topic.get().id());
             if (p.isRegisteredElsewhere()) {
                 session.unregister(p, removals);
@@ -285,12 +285,12 @@ final class FetchRound {
     private FetchReader.ReadResult read(List<FetchPartition> partitions) {
         // The quota is checked and charged here and not on arrival, because many fetches may wait for the same records.
         int allowedBytes = quota.allowedBytes();
-        if (allowedBytes == 0 || service.budget().excludesConnection()) {
+        if (allowedBytes == 0 || params.budget().excludesConnection()) {
             return FetchReader.readNothing(partitions);
         }
         int maxBytes = Math.min(params.maxBytes(), allowedBytes);
         FetchReader.ReadResult found =
-                FetchReader.read(partitions, params.minBytes(), maxBytes, service.allocator(), service.budget());
+                FetchReader.read(partitions, params.minBytes(), maxBytes, service.allocator(), params.budget());
         quota.charge(found.bytes());
         return found;
     }
@@ -400,7 +400,7 @@ final class FetchRound {
                 session.markReady(p);
             }
         }
-        responder.respond(named);
+        responder.accept(named);
     }
 
     private void await(long bytes) {

@@ -22,11 +22,11 @@ import org.apache.kafka.common.protocol.Errors;
  */
 interface FetchSource {
     /** Returns the source for a topic, reusing {@code previous} if it still reads that topic at that isolation level. */
-    static FetchSource of(TopicImage topic, boolean committed, FetchSource previous, FetchService service) {
+    static FetchSource of(TopicImage topic, FetchParams params, FetchSource previous, FetchService service) {
         if (!topic.isView()) {
             return PartitionSource.INSTANCE;
         }
-        return previous instanceof ViewSource view && view.reader().reads(topic, committed)
+        return previous instanceof ViewSource view && view.reader().reads(topic, params.committed())
                 ? previous
                 : new ViewSource(new ViewReader(
                                 service.metadata().runtime(),
@@ -34,8 +34,8 @@ interface FetchSource {
                                 service::image,
                                 service.names(),
                                 new ViewImage(topic),
-                                committed)
-                        .reportingTo(service.skipped(), service.consumer()));
+                                params.committed())
+                        .reportingTo(service.skipped(), params.consumer()));
     }
 
     /** Returns whether the broker may redirect the client to a follower in its rack (KIP-392). */

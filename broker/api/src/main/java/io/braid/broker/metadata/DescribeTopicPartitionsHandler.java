@@ -7,7 +7,6 @@ import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.TopicImage;
 import io.braid.protocol.ViewTag;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -53,7 +52,7 @@ public record DescribeTopicPartitionsHandler(
         ListenerView view = views.of(caller.listener());
         List<String> names = all
                 ? DescribableTopics.candidates(view.image(), authorizer, caller, "", first)
-                : from(namesIn(request), first);
+                : namesIn(request, first);
         if (cursor != null && !all && (names.isEmpty() || !names.get(0).equals(first))) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
         }
@@ -151,16 +150,12 @@ public record DescribeTopicPartitionsHandler(
         return Topic.isValid(name) ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
     }
 
-    private static String[] namesIn(DescribeTopicPartitionsRequestData request) {
+    private static List<String> namesIn(DescribeTopicPartitionsRequestData request, String first) {
         return request.topics().stream()
                 .map(topic -> topic.name())
+                .filter(name -> name.compareTo(first) >= 0)
                 .sorted()
                 .distinct()
-                .toArray(String[]::new);
-    }
-
-    private static List<String> from(String[] sorted, String first) {
-        int found = Arrays.binarySearch(sorted, first);
-        return Arrays.asList(sorted).subList(found >= 0 ? found : -found - 1, sorted.length);
+                .toList();
     }
 }

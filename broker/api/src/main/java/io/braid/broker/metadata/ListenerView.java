@@ -3,14 +3,12 @@ package io.braid.broker.metadata;
 import io.braid.broker.handler.GatewayView;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
-import io.braid.image.Endpoint;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -52,7 +50,7 @@ final class ListenerView {
             new Shard(NONE, -1, Errors.LEADER_NOT_AVAILABLE, List.of(), List.of(), List.of());
 
     private final ClusterImage image;
-    private final String listener;
+
     private final Map<Integer, Node> nodes = new HashMap<>();
     private final Int2ObjectHashMap<Shard> shards = new Int2ObjectHashMap<>();
     private final List<Led> led = new ArrayList<>();
@@ -63,9 +61,9 @@ final class ListenerView {
     /** @param nodeId this broker's id; readiness is checked for the shards that it leads */
     ListenerView(ClusterImage image, String listener, int nodeId, ShardReadiness readiness) {
         this.image = image;
-        this.listener = listener;
+
         for (BrokerImage broker : image.brokers()) {
-            endpointOf(broker)
+            broker.endpoint(listener)
                     .ifPresent(endpoint -> nodes.put(
                             broker.id(),
                             new Node(
@@ -83,7 +81,7 @@ final class ListenerView {
     /** Creates the view for clients of a gateway, where one node represents the cluster. */
     ListenerView(ClusterImage image, GatewayView.Node node) {
         this.image = image;
-        this.listener = "";
+
         nodes.put(node.id(), new Node(node.id(), node.host(), node.port(), null, false));
         for (ShardImage shard : image.shards()) {
             shards.put(shard.id(), view(shard, node));
@@ -157,12 +155,6 @@ final class ListenerView {
     Shard shard(int shardId) {
         Shard shard = shards.get(shardId);
         return shard == null ? UNKNOWN_SHARD : shard;
-    }
-
-    private Optional<Endpoint> endpointOf(BrokerImage broker) {
-        return broker.endpoints().stream()
-                .filter(endpoint -> endpoint.listener().equals(listener))
-                .findFirst();
     }
 
     private Shard view(ShardImage shard, int nodeId, ShardReadiness readiness) {

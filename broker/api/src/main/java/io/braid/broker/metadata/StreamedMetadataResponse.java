@@ -58,7 +58,8 @@ final class StreamedMetadataResponse extends MetadataResponseData {
 
     @Override
     public void write(Writable writable, ObjectSerializationCache cache, short version) {
-        ByteBufferAccessor outer = MessageUtil.toByteBufferAccessor(withoutTopics(), version);
+        MetadataResponseData withoutTopics = duplicate();
+        ByteBufferAccessor outer = MessageUtil.toByteBufferAccessor(withoutTopics, version);
         byte[] bytes = outer.buffer().array();
         int tail = tailSize(version);
         int head = outer.buffer().limit() - tail - lengthSize(0, version);
@@ -75,16 +76,6 @@ final class StreamedMetadataResponse extends MetadataResponseData {
         }
         int end = outer.buffer().limit();
         writable.writeByteArray(java.util.Arrays.copyOfRange(bytes, end - tail, end));
-    }
-
-    private MetadataResponseData withoutTopics() {
-        return new MetadataResponseData()
-                .setThrottleTimeMs(throttleTimeMs())
-                .setBrokers(brokers())
-                .setClusterId(clusterId())
-                .setControllerId(controllerId())
-                .setClusterAuthorizedOperations(clusterAuthorizedOperations())
-                .setErrorCode(errorCode());
     }
 
     static void writeLength(Writable writable, int count, short version) {

@@ -49,11 +49,6 @@ public final class WatchHandler implements ApiHandler {
     private volatile boolean stopped;
 
     /** @param background builds responses that would block an event loop */
-    public WatchHandler(MetadataSource metadata, Authorizer authorizer, Executor background) {
-        this(metadata, authorizer, background, GatewayView.NONE);
-    }
-
-    /** Creates the handler of a node that may have gateway listeners. */
     public WatchHandler(MetadataSource metadata, Authorizer authorizer, Executor background, GatewayView gateways) {
         this.metadata = metadata;
         this.background = background;

@@ -28,18 +28,22 @@ final class ClientQuotas {
     /** Reads the quotas of an image by scanning all non-topic configs. */
     static ClientQuotas of(ClusterImage image) {
         Map<String, Configs> quotas = new HashMap<>();
-        image.forEachConfig(config -> {
-            if (config.type() == ConfigChange.CLIENT_QUOTAS) {
-                quotas.put(config.name(), config.configs());
-            } else if (config.type() == ClusterImage.TOPIC_PREFIX_RESOURCE) {
-                quotas.put(QuotaEntity.prefix(config.name()).text(), config.configs());
-            }
-        });
+        forEachIn(image, quotas::put);
         return quotas.isEmpty() ? NONE : new ClientQuotas(quotas);
     }
 
-    /**
-     * The quota that applies to a client.
+    /** Visits the quotas of an image, each with the {@linkplain QuotaEntity#text text} of its entity. */
+    static void forEachIn(ClusterImage image, BiConsumer<String, Configs> action) {
+        image.forEachConfig(config -> {
+            if (config.type() == ConfigChange.CLIENT_QUOTAS) {
+                action.accept(config.name(), config.configs());
+            } else if (config.type() == ClusterImage.TOPIC_PREFIX_RESOURCE) {
+                action.accept(QuotaEntity.prefix(config.name()).text(), config.configs());
+            }
+        });
+    }
+
+    /** The quota that applies to a client.
      *
      * @param holder the entity that shares the quota; with a default quota, each user or client has a separate one
      * @param rate the limit per second

@@ -3,6 +3,7 @@ package io.braid.broker.quota;
 import io.braid.image.TopicLimits;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The kinds of quota, with Kafka's names where they exist. */
@@ -32,22 +33,14 @@ enum QuotaKey {
 
     private final String key;
     private final boolean integral;
-    private final Holder holder;
-    private final Holder otherHolder;
 
-    QuotaKey(String key, boolean integral, Holder holder) {
-        this(key, integral, holder, holder);
-    }
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+    private final Set<Holder> holders;
 
-    QuotaKey(String key, boolean integral, Holder holder, Holder otherHolder) {
+    QuotaKey(String key, boolean integral, Holder... holders) {
         this.key = key;
         this.integral = integral;
-        this.holder = holder;
-        this.otherHolder = otherHolder;
-    }
-
-    private boolean isFor(Holder which) {
-        return which == holder || which == otherHolder;
+        this.holders = Set.of(holders);
     }
 
     String key() {
@@ -60,12 +53,12 @@ enum QuotaKey {
 
     /** Returns why a value is invalid for an entity, using Kafka's message where there is one, or "" if it is valid. */
     static String validate(String name, double value, QuotaEntity entity) {
-        Optional<QuotaKey> key = of(name).filter(known -> known.isFor(entity.holder()));
+        Optional<QuotaKey> key = of(name).filter(known -> known.holders.contains(entity.holder()));
         if (key.isEmpty()) {
             Holder holder = entity.holder();
             return "Invalid configuration key " + name + ": the valid keys for " + holder.description + " are "
                     + Arrays.stream(values())
-                            .filter(known -> known.isFor(holder))
+                            .filter(known -> known.holders.contains(holder))
                             .map(QuotaKey::key)
                             .collect(Collectors.joining(", "));
         }

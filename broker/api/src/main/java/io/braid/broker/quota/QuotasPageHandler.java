@@ -4,8 +4,6 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PageCollector;
 import io.braid.broker.handler.RespondingHandler;
-import io.braid.controller.ConfigChange;
-import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
@@ -39,19 +37,12 @@ public record QuotasPageHandler(MetadataSource metadata, Executor executor)
             return failure(version, request, Errors.forException(e));
         }
         PageCollector<Quotas> next = new PageCollector<>(request.after(), PAGE);
-        metadata.image().forEachConfig(config -> {
-            String key;
-            if (config.type() == ConfigChange.CLIENT_QUOTAS) {
-                key = (config.name().startsWith(ClientQuotaEntity.IP) ? "0" : "1") + config.name();
-            } else if (config.type() == ClusterImage.TOPIC_PREFIX_RESOURCE) {
-                key = "1" + QuotaEntity.prefix(config.name()).text();
-            } else {
-                return;
-            }
+        ClientQuotas.forEachIn(metadata.image(), (text, quotas) -> {
+            String key = (text.startsWith(ClientQuotaEntity.IP) ? "0" : "1") + text;
             if (next.mayInclude(key)) {
-                QuotaEntity entity = QuotaEntity.parse(key.substring(1));
+                QuotaEntity entity = QuotaEntity.parse(text);
                 if (filter.matches(entity)) {
-                    next.offer(key, new Quotas(entity, config.configs()));
+                    next.offer(key, new Quotas(entity, quotas));
                 }
             }
         });

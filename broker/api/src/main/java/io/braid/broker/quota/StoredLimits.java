@@ -13,7 +13,6 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicLimits;
-import io.braid.protocol.network.RequestContext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -98,7 +97,8 @@ public final class StoredLimits implements Component {
 
     @Override
     public void addTo(PeerHandlers peerHandlers) {
-        peerHandlers.register(this::handle, ReplicationApis.STORED_BYTES);
+        peerHandlers.register(
+                context -> context.reply(aggregate((StoredBytesRequest) context.body())), ReplicationApis.STORED_BYTES);
     }
 
     @Override
@@ -180,11 +180,6 @@ public final class StoredLimits implements Component {
             }
         }
         return serving;
-    }
-
-    /** Handles a {@link StoredBytesRequest} from another broker. */
-    public void handle(RequestContext context) {
-        context.reply(aggregate((StoredBytesRequest) context.body()));
     }
 
     private StoredBytesResponse aggregate(StoredBytesRequest request) {

@@ -23,7 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
 public record ListMatchesHandler(ScanService service)
         implements RespondingHandler<ListMatchesRequest, ListMatchesResponse> {
     @Override
-    public Executor executorFor(short version, ListMatchesRequest request) {
+    public Executor executor() {
         return service.readers();
     }
 

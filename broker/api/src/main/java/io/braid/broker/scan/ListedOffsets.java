@@ -58,29 +58,17 @@ final class ListedOffsets {
         OffsetLocator locator = new OffsetLocator(caller, request, index -> shards.getOrDefault(index, -1));
         CompletableFuture<Void> located = CompletableFuture.completedFuture(null);
         for (int shardId : request.shards()) {
-            located = located.thenCompose(previous -> capture(shardId))
+            located = located.thenCompose(previous -> service.capture(shardId, (shard, log) -> log))
                     .thenCompose(log -> read(log, byShard.getOrDefault(shardId, List.of()), locator));
         }
         return located.thenApply(
                 done -> locator.finish(service).at(service.metadata().image().version()));
     }
 
-    private CompletableFuture<CommittedLog> capture(int shardId) {
-        CompletableFuture<CommittedLog> result = new CompletableFuture<>();
-        service.shards()
-                .read(
-                        shardId,
-                        (shard, removal) ->
-                                shard.committedLog(Long.MAX_VALUE, null).ifPresent(result::complete),
-                        () -> result.completeExceptionally(Errors.NOT_LEADER_OR_FOLLOWER.exception()));
-        return result;
-    }
-
     private CompletableFuture<Void> read(CommittedLog log, List<Integer> indexes, OffsetLocator locator) {
         PartitionReads<Integer> reads = new PartitionReads<>();
         indexes.forEach(index -> reads.add(log.log().shardId(), index));
-        CompletableFuture<Void> captured = new CompletableFuture<>();
-        reads.start(service.shards(), false, this::take, () -> captured.complete(null));
+        CompletableFuture<Void> captured = reads.capture(service.shards(), this::take);
         return captured.thenRunAsync(
                 () -> {
                     reads.loadCold();

@@ -36,7 +36,7 @@ public record LocateOffsetsHandler(ScanService service)
     private record Captured(CommittedLog log, RangeSnapshot partitions) {}
 
     @Override
-    public Executor executorFor(short version, LocateOffsetsRequest request) {
+    public Executor executor() {
         return service.readers();
     }
 
@@ -55,7 +55,8 @@ public record LocateOffsetsHandler(ScanService service)
         OffsetLocator locator = new OffsetLocator(caller, request, topic.orElseThrow()::shardOf);
         CompletableFuture<Void> located = CompletableFuture.completedFuture(null);
         for (int shardId : request.shards()) {
-            located = located.thenCompose(previous -> capture(shardId, selected))
+            located = located.thenCompose(previous ->
+                            service.capture(shardId, (shard, log) -> new Captured(log, shard.range(selected))))
                     .thenAcceptAsync(shard -> locate(locator, selected, shard), service.readers());
         }
         return located.thenApply(done -> locator.finish(service));
@@ -64,17 +65,6 @@ public record LocateOffsetsHandler(ScanService service)
     @Override
     public LocateOffsetsResponse failure(short version, LocateOffsetsRequest request, Errors error) {
         return new LocateOffsetsResponse(error, List.of(), List.of(), RangeSet.EMPTY);
-    }
-
-    private CompletableFuture<Captured> capture(int shardId, TopicRanges selected) {
-        CompletableFuture<Captured> result = new CompletableFuture<>();
-        service.shards()
-                .read(
-                        shardId,
-                        (shard, removal) -> shard.committedLog(Long.MAX_VALUE, null)
-                                .ifPresent(log -> result.complete(new Captured(log, shard.range(selected)))),
-                        () -> result.completeExceptionally(Errors.NOT_LEADER_OR_FOLLOWER.exception()));
-        return result;
     }
 
     private void locate(OffsetLocator locator, TopicRanges selected, Captured shard) {

@@ -9,15 +9,19 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.ResponseBudget;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.pattern.ScanPattern;
+import io.braid.broker.shard.CommittedLog;
 import io.braid.broker.shard.ExpiryKeys;
 import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.shard.Shards;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
@@ -42,6 +46,17 @@ public record ScanService(
         TrafficListener traffic,
         ExpiryKeys expiryKeys,
         SkippedRecords skipped) {
+
+    /** Passes a shard's committed log to a function on the shard thread. Fails unless this broker is its settled leader. */
+    <T> CompletableFuture<T> capture(int shardId, BiFunction<Shards.Snapshots, CommittedLog, T> read) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        shards.read(
+                shardId,
+                (shard, removal) -> shard.committedLog(Long.MAX_VALUE, null)
+                        .ifPresent(log -> result.complete(read.apply(shard, log))),
+                () -> result.completeExceptionally(Errors.NOT_LEADER_OR_FOLLOWER.exception()));
+        return result;
+    }
 
     /** Returns the reason why a client cannot scan partitions of a topic, or NONE. */
     Errors check(Caller caller, Optional<TopicImage> found, RangeSet partitions) {

@@ -6,9 +6,11 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.shard.ColdPartitions;
 import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.HeldPartition;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.RangeSnapshot;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.FetchInterest;
@@ -28,11 +30,13 @@ import io.braid.image.Relocation;
 import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.log.keys.KeyIndexView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.fetch.FetchKey;
+import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.util.concurrent.ImmediateEventExecutor;
@@ -75,13 +79,12 @@ class PackedSessionTest {
     private boolean hasLiveSession = true;
     private CompletableFuture<Boolean> confirmed = CompletableFuture.completedFuture(true);
     private final FetchService service = new FetchService(
-            this::read,
+            new FakeShards(),
             new Metadata(),
             () -> hasLiveSession,
             shardId -> confirmed,
             new TopicNames(),
             new SkippedRecords(NodeRuntime.SYSTEM),
-            null,
             new ReplicaSelector(1, false),
             Runnable::run,
             UnpooledByteBufAllocator.DEFAULT,
@@ -256,7 +259,7 @@ class PackedSessionTest {
     }
 
     private void assertClosingLeavesNoRegistration() {
-        InterestRemovals.removeAll(session, this::read);
+        InterestRemovals.removeAll(session, service.shards());
         assertThat(shards.values()).allMatch(shard -> shard.interests.isEmpty());
     }
 
@@ -272,7 +275,12 @@ class PackedSessionTest {
     private void forget(int partition) {
         InterestRemovals removals = new InterestRemovals(session);
         session.forget(key(partition), removals);
-        removals.submit((shard, look, onDone) -> delayedRemovals.add(() -> read(shard, look, onDone)));
+        removals.submit(new FakeShards() {
+            @Override
+            public void read(int shardId, Shards.ShardRead look, Runnable onDone) {
+                delayedRemovals.add(() -> super.read(shardId, look, onDone));
+            }
+        });
     }
 
     private void runRemovals() {
@@ -294,7 +302,8 @@ class PackedSessionTest {
 
     private Set<Integer> start() {
         Set<Integer> reported = new HashSet<>();
-        FetchParams params = new FetchParams(true, false, false, 0, 1, 0, name -> true, view -> true, "", "", false);
+        FetchParams params = new FetchParams(
+                true, false, false, 0, 1, 0, name -> true, view -> true, "", "", false, null, service.budget());
         new FetchRound(
                         service,
                         session,
@@ -320,9 +329,30 @@ class PackedSessionTest {
         return reported;
     }
 
-    private void read(int shardId, Shards.ShardRead look, Runnable onDone) {
-        look.run(shard(shardId), shard(shardId).interests::remove);
-        onDone.run();
+    /** Runs every read on the calling thread. */
+    private class FakeShards implements ShardAccess {
+        @Override
+        public void read(int shardId, Shards.ShardRead look, Runnable onDone) {
+            look.run(shard(shardId), shard(shardId).interests::remove);
+            onDone.run();
+        }
+
+        @Override
+        public void readInline(int shardId, Shards.ShardRead look, Runnable onDone) {
+            read(shardId, look, onDone);
+        }
+
+        @Override
+        public <T> void readInSlices(
+                int shardId, List<T> items, Function<List<T>, Shards.ShardRead> look, Runnable onDone) {
+            read(shardId, look.apply(items), onDone);
+        }
+
+        @Override
+        public <T> void unregister(
+                int shardId, List<T> items, Function<List<T>, Shards.ShardRead> removal, Runnable onDone) {
+            readInSlices(shardId, items, removal, onDone);
+        }
     }
 
     private FakeShard shard(int id) {
@@ -438,6 +468,46 @@ class PackedSessionTest {
         @Override
         public Optional<CommittedLog> committedLog(long fromOffset, FetchInterest interest) {
             throw new AssertionError("a fetch does not scan");
+        }
+
+        @Override
+        public long archivedLsn() {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public void takeCopy(Uuid topicId, int storedAs, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public KeyIndexView keyIndex() {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public ErasureIndex erasures() {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public boolean isCached(Uuid topicId, int storedAs) {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public boolean isSettledLeader() {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public boolean hasCommittedBefore(Uuid topicId, KeyPlacement placement) {
+            throw new AssertionError("a fetch does not need this");
+        }
+
+        @Override
+        public Map<Long, Long> undecided(Uuid topicId, int storedAs) {
+            throw new AssertionError("a fetch does not need this");
         }
 
         @Override

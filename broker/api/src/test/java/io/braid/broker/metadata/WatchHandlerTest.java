@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.admin.Fixture;
+import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -60,7 +61,8 @@ class WatchHandlerTest {
                 }
             },
             (Authorizer) (caller, operation, type, name) -> !name.equals("secret"),
-            Runnable::run);
+            Runnable::run,
+            GatewayView.NONE);
     private final ConnectionState connection = new ConnectionState(
             1,
             Fixture.LISTENER,
