@@ -12,6 +12,7 @@ import io.braid.broker.replication.LeaderLinks;
 import io.braid.broker.replication.ReplicaFetchSettings;
 import io.braid.broker.replication.ReplicationHandler;
 import io.braid.broker.shard.FollowListener;
+import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
@@ -77,11 +78,10 @@ final class ReplicationRole implements Component {
         this.copyLimits = copying.of(ClusterImage.EMPTY);
         int brokerId = config.node().nodeId();
         this.throttled = new ThrottledShards(brokerId);
-        ReplicatedShards replicated = new ReplicatedShards(node.shards());
+        ShardReplication replicated = node.shards().replication();
         this.handler = new ReplicationHandler(
                 node.runtime(),
                 brokerId,
-                replicated,
                 replicated,
                 new LedHighWatermarks(node.metadata()::image, node.shards(), readers),
                 others,

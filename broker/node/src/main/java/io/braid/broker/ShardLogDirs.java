@@ -62,16 +62,13 @@ final class ShardLogDirs implements LogDirs {
         List<Stored> found = new ArrayList<>();
         PartitionReads<CopyKey> reads = new PartitionReads<>();
         wanted.forEach(partition -> reads.add(shardId, partition));
-        CompletableFuture<Void> captured = new CompletableFuture<>();
-        reads.start(
+        CompletableFuture<Void> captured = reads.capture(
                 shards,
-                false,
                 (snapshots, p, cold) -> snapshots.take(p.topicId(), p.storedAs(), -1, true, null, cold, snapshot -> {
                     if (snapshot.view().orElse(null) instanceof PartitionView view) {
                         found.add(new Stored(p, view.sizeBytes(), view.logStartOffset(), view.nextOffset()));
                     }
-                }),
-                () -> captured.complete(null));
+                }));
         return captured.thenRunAsync(reads::loadCold, readers).thenApply(done -> found);
     }
 

@@ -22,30 +22,9 @@ import org.apache.kafka.common.Uuid;
  * The compaction settings of the topics in one metadata image. Internal topics are excluded because they limit their
  * own size. Immutable.
  */
-public final class CompactedTopics implements CompactionPolicy {
-    private final ClusterImage image;
-    private final TopicSettingsCache settings;
-    private final long version;
-    private final boolean compactsAny;
-    private final List<Original> originals;
-
-    private CompactedTopics(ClusterImage image, TopicSettingsCache settings, long version, boolean compactsAny) {
-        this(image, settings, version, compactsAny, List.of());
-    }
-
-    private CompactedTopics(
-            ClusterImage image,
-            TopicSettingsCache settings,
-            long version,
-            boolean compactsAny,
-            List<Original> originals) {
-        this.originals = originals;
-        this.image = image;
-        this.settings = settings;
-        this.version = version;
-        this.compactsAny = compactsAny;
-    }
-
+public record CompactedTopics(
+        ClusterImage image, TopicSettingsCache settings, long version, boolean compactsAny, List<Original> originals)
+        implements CompactionPolicy {
     /**
      * Returns a supplier of the current settings for one thread. Their version changes only if the compaction of a topic
      * may have changed, because a new version makes the cleaner examine every segment.
@@ -66,17 +45,19 @@ public final class CompactedTopics implements CompactionPolicy {
         boolean any = image.sumOverTopics(shape -> !shape.internal() && compacts.test(shape.configs()) ? 1 : 0) > 0
                 || image.prefixRules().outermostPrefixes(compacts).stream()
                         .anyMatch(prefix -> !image.topicNames(prefix, "").isEmpty());
-        return new CompactedTopics(image, settings, image.version(), any);
+        return new CompactedTopics(image, settings, image.version(), any, List.of());
     }
 
     private CompactedTopics next(ClusterImage now) {
         ImageChanges changes = now.recentChangesSince(image).orElse(null);
         if (changes == null || changes.configsChanged() || !now.prefixRules().equals(image.prefixRules())) {
-            return compactsAny ? new CompactedTopics(now, settings, now.version(), true) : ofAll(now, settings);
+            return compactsAny
+                    ? new CompactedTopics(now, settings, now.version(), true, List.of())
+                    : ofAll(now, settings);
         }
         boolean changed = Stream.concat(changes.topicsCreated().stream(), changes.topicsChanged().stream())
                 .anyMatch(topic -> isCompacted(now, settings, topic));
-        return new CompactedTopics(now, settings, changed ? now.version() : version, compactsAny || changed);
+        return new CompactedTopics(now, settings, changed ? now.version() : version, compactsAny || changed, List.of());
     }
 
     private static boolean isCompacted(ClusterImage image, TopicSettingsCache settings, TopicImage topic) {
@@ -107,23 +88,8 @@ public final class CompactedTopics implements CompactionPolicy {
         return image.metadataVersion() >= MetadataVersion.MIRRORING;
     }
 
-    @Override
-    public long version() {
-        return version;
-    }
-
-    @Override
-    public boolean compactsAny() {
-        return compactsAny;
-    }
-
     /** Returns the policy for a shard whose leftovers have these originals. */
     CompactedTopics with(List<Original> ofShard) {
         return new CompactedTopics(image, settings, version, compactsAny, ofShard);
-    }
-
-    @Override
-    public List<Original> originals() {
-        return originals;
     }
 }

@@ -25,30 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Connects the leftovers that views read to the homes of their partitions, whose compaction they follow. Used by the cleaner's thread. */
-public final class LeftoverOriginals {
+public record LeftoverOriginals(
+        NodeRuntime runtime,
+        int brokerId,
+        MoveEnvironment moves,
+        TopicSettingsCache settings,
+        SurvivorReads local,
+        PeerCalls peers) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-    private final NodeRuntime runtime;
-    private final int brokerId;
-    private final MoveEnvironment moves;
-    private final TopicSettingsCache settings;
-    private final SurvivorReads local;
-    private final PeerCalls peers;
-
-    public LeftoverOriginals(
-            NodeRuntime runtime,
-            int brokerId,
-            MoveEnvironment moves,
-            TopicSettingsCache settings,
-            SurvivorReads local,
-            PeerCalls peers) {
-        this.runtime = runtime;
-        this.brokerId = brokerId;
-        this.moves = moves;
-        this.settings = settings;
-        this.local = local;
-        this.peers = peers;
-    }
 
     /**
      * Returns the homes of a shard's leftovers that have ever been compacted, whatever their current policy. Blocks, and omits

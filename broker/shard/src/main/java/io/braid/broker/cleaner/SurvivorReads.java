@@ -23,19 +23,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Lists the records that compaction has kept in the partitions that this broker leads. Thread-safe and non-blocking. */
-public final class SurvivorReads implements Component {
+public record SurvivorReads(ShardAccess shards, Executor readers) implements Component {
     private static final int PAGE_BYTES = 1 << 20;
 
     /** Limits a response to 2 MiB. */
     private static final int PAGE_OFFSETS = 1 << 24;
-
-    private final ShardAccess shards;
-    private final Executor readers;
-
-    public SurvivorReads(ShardAccess shards, Executor readers) {
-        this.shards = shards;
-        this.readers = readers;
-    }
 
     @Override
     public void addTo(PeerHandlers handlers) {

@@ -2,6 +2,7 @@ package io.braid.broker.empty;
 
 import io.braid.broker.component.Component;
 import io.braid.broker.config.RuleKeys;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.DeletionOwner;
@@ -23,7 +24,6 @@ import io.braid.image.RetentionPause;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.memory.HeapLoan;
-import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,7 +145,7 @@ public final class EmptyTopics implements AutoCloseable, Component {
 
     @Override
     public void addTo(PeerHandlers peerHandlers) {
-        peerHandlers.register(this::handle, ReplicationApis.EMPTY_TOPICS);
+        peerHandlers.respond(ReplicationApis.EMPTY_TOPICS, EmptyTopicsRequest.class, this::process);
     }
 
     @Override
@@ -475,20 +475,13 @@ public final class EmptyTopics implements AutoCloseable, Component {
         }
     }
 
-    /** Handles an {@link EmptyTopicsRequest} from another broker. */
-    public void handle(RequestContext context) {
-        var unused = process((EmptyTopicsRequest) context.body()).thenAccept(context::reply);
-    }
-
     private CompletableFuture<EmptyTopicsResponse> process(EmptyTopicsRequest request) {
         List<CompletableFuture<Integer>> epochs = new ArrayList<>();
         boolean ours = request.clusterId().equals(metadata.image().clusterId());
         for (Part part : request.parts()) {
             epochs.add(ours ? process(part, request.close()) : CompletableFuture.completedFuture(-1));
         }
-        return CompletableFuture.allOf(epochs.toArray(CompletableFuture[]::new))
-                .thenApply(done -> new EmptyTopicsResponse(
-                        epochs.stream().map(CompletableFuture::join).toList()));
+        return Futures.all(epochs).thenApply(EmptyTopicsResponse::new);
     }
 
     private CompletableFuture<Integer> process(Part part, boolean close) {

@@ -92,27 +92,18 @@ public final class LocalErasures implements Component {
         }
     }
 
-    /** The results of one round. Immutable. */
-    public static final class Report {
-        private final List<Shard> shards;
-        private final long neededMs;
-
-        private Report(List<Shard> shards, long neededMs) {
-            this.shards = shards;
-            this.neededMs = neededMs;
-        }
-
+    /**
+     * The results of one round. Immutable.
+     *
+     * @param neededMs the time that the started erasures still need at {@code log.rewrite.bytes.per.second}
+     */
+    public record Report(List<Shard> shards, long neededMs) {
         /** Returns the state of an erasure, by its {@link Erasure#version}, in every location that this broker is responsible for. */
         public List<ShardErasure> of(long version) {
             return Stream.concat(
                             shards.stream().map(shard -> shard.of(version, false)),
                             shards.stream().filter(Shard::reportsArchive).map(shard -> shard.of(version, true)))
                     .toList();
-        }
-
-        /** Returns the time that the started erasures still need at {@code log.rewrite.bytes.per.second}. */
-        public long neededMs() {
-            return neededMs;
         }
     }
 

@@ -4,7 +4,7 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
+import io.braid.log.SharedLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,7 +21,7 @@ public interface MoveHost {
 
     CopyStaging copies();
 
-    ShardStore log();
+    SharedLog log();
 
     /** Passes a future's result and the time to a step on the shard thread, unless the shard is offline by then. */
     <T> void then(CompletableFuture<T> future, ObjLongConsumer<Result<T>> step);

@@ -8,6 +8,7 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.ReplicationLane;
 import io.braid.broker.peer.ShardUpdate;
 import io.braid.broker.replication.FollowedShard.State;
+import io.braid.broker.shard.FollowerShards;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.image.Endpoint;

@@ -1,6 +1,7 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.peer.ReplicationLane;
+import io.braid.broker.shard.FollowerShards;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.image.Endpoint;
 import io.netty.channel.EventLoop;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiFunction;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,28 +64,11 @@ final class LeaderLink implements FetchLane.Host {
         this.loop = loop;
         this.throttles = throttles;
         this.copier = copier;
-        this.inSync = new FetchLane(
-                leaderId, ReplicationLane.IN_SYNC, settings, shards, membership, loop, throttles.all(), this, random);
-        this.catchingUp = new FetchLane(
-                leaderId,
-                ReplicationLane.CATCHING_UP,
-                settings,
-                shards,
-                membership,
-                loop,
-                throttles.all(),
-                this,
-                random);
-        this.named = new FetchLane(
-                leaderId,
-                ReplicationLane.CATCHING_UP,
-                settings,
-                shards,
-                membership,
-                loop,
-                throttles.named(),
-                this,
-                random);
+        BiFunction<ReplicationLane, Throttle, FetchLane> newLane = (kind, throttle) ->
+                new FetchLane(leaderId, kind, settings, shards, membership, loop, throttle, this, random);
+        this.inSync = newLane.apply(ReplicationLane.IN_SYNC, throttles.all());
+        this.catchingUp = newLane.apply(ReplicationLane.CATCHING_UP, throttles.all());
+        this.named = newLane.apply(ReplicationLane.CATCHING_UP, throttles.named());
         this.lanes = List.of(inSync, catchingUp, named);
     }
 

@@ -3,6 +3,8 @@ package io.braid.broker.replication;
 import io.braid.broker.config.CopyLimits;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.FollowListener;
+import io.braid.broker.shard.FollowerShards;
+import io.braid.broker.shard.SnapshotTarget;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;

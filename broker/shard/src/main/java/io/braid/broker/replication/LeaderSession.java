@@ -5,6 +5,7 @@ import io.braid.broker.peer.ReplicaFetchRequest.Follower;
 import io.braid.broker.peer.ReplicaFetchRequest.Position;
 import io.braid.broker.peer.ReplicaFetchResponse;
 import io.braid.broker.peer.ShardUpdate;
+import io.braid.broker.shard.LeaderShards;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;

@@ -8,6 +8,7 @@ import io.braid.broker.peer.ReplicaFetchResponse;
 import io.braid.broker.peer.ReplicaSnapshotRequest;
 import io.braid.broker.peer.ReplicaSnapshotResponse;
 import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.LeaderShards;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -52,7 +53,6 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
             NodeRuntime runtime,
             int brokerId,
             LeaderShards shards,
-            SnapshotSource.Logs logs,
             HighWatermarks highWatermarks,
             RequestHandler others,
             ClusterView membership,
@@ -62,7 +62,7 @@ public final class ReplicationHandler implements RequestHandler, AutoCloseable {
         this.shards = shards;
         this.membership = membership;
         this.readers = readers;
-        this.snapshots = new SnapshotSource(runtime, logs, readers);
+        this.snapshots = new SnapshotSource(runtime, shards, readers);
         this.highWatermarks = highWatermarks;
         this.others = others;
     }

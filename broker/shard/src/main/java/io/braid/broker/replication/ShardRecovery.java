@@ -1,6 +1,7 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.component.Component;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.PeerHandlers;
@@ -51,18 +52,13 @@ public final class ShardRecovery implements Component {
 
     @Override
     public void addTo(PeerHandlers handlers) {
-        handlers.register(
-                context -> {
-                    ReplicaLogRequest request = (ReplicaLogRequest) context.body();
-                    if (request.clusterId().equals(metadata.image().clusterId())) {
-                        var unused = localLog(request.shardId())
-                                .thenApply(ReplicaLogResponse::new)
-                                .thenAccept(context::reply);
-                    } else {
-                        context.reply(new ReplicaLogResponse());
-                    }
-                },
-                ReplicationApis.REPLICA_LOG);
+        handlers.respond(ReplicationApis.REPLICA_LOG, ReplicaLogRequest.class, this::describe);
+    }
+
+    private CompletableFuture<ReplicaLogResponse> describe(ReplicaLogRequest request) {
+        return request.clusterId().equals(metadata.image().clusterId())
+                ? localLog(request.shardId()).thenApply(ReplicaLogResponse::new)
+                : CompletableFuture.completedFuture(new ReplicaLogResponse());
     }
 
     /** Starts the periodic check. Call once the broker is serving. */
@@ -105,9 +101,8 @@ public final class ShardRecovery implements Component {
                         ? localLog(shard.id())
                         : remoteLog(id, new ReplicaLogRequest(image.clusterId(), shard.id())))
                 .toList();
-        return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        queries.stream().flatMap(query -> query.join().stream()).toList());
+        return Futures.all(queries)
+                .thenApply(logs -> logs.stream().flatMap(Optional::stream).toList());
     }
 
     private CompletableFuture<Optional<ReplicaLog>> localLog(int shardId) {

@@ -7,6 +7,7 @@ import io.braid.broker.peer.ReplicaSnapshotRequest;
 import io.braid.broker.peer.ReplicaSnapshotResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.ReplicationLane;
+import io.braid.broker.shard.SnapshotTarget;
 import io.braid.image.Endpoint;
 import io.braid.log.copy.SnapshotFile;
 import io.braid.log.copy.SnapshotInstall;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -192,13 +194,9 @@ final class SnapshotCopier implements AutoCloseable {
                 settings.brokerId(),
                 membership.brokerEpoch(),
                 ReplicationLane.CATCHING_UP);
-        var snapshot = (ReplicaSnapshotResponse) await(
-                client.send(
-                        ReplicationApis.REPLICA_SNAPSHOT,
-                        VERSION,
-                        new ReplicaSnapshotRequest(follower, job.shardId(), job.leaderEpoch()),
-                        MANIFEST_TIMEOUT),
-                MANIFEST_TIMEOUT);
+        var request = new ReplicaSnapshotRequest(follower, job.shardId(), job.leaderEpoch());
+        var snapshot =
+                (ReplicaSnapshotResponse) call(client, ReplicationApis.REPLICA_SNAPSHOT, request, MANIFEST_TIMEOUT);
         if (snapshot.error() == Errors.OFFSET_NOT_AVAILABLE) {
             LOG.debug("event=replica_copy_deferred shard={} reason=\"{}\"", job.shardId(), snapshot.message());
             return false;
@@ -208,7 +206,7 @@ final class SnapshotCopier implements AutoCloseable {
             endTurn();
         }
         boolean installed = false;
-        try (SnapshotInstall install = target.begin(job.shardId(), snapshot.manifest())) {
+        try (SnapshotInstall install = target.beginInstall(job.shardId(), snapshot.manifest())) {
             LOG.info(
                     "event=replica_copy_started shard={} leader={} end_lsn={} bytes={} missing_bytes={}",
                     job.shardId(),
@@ -219,7 +217,7 @@ final class SnapshotCopier implements AutoCloseable {
             if (!copyFiles(job, client, snapshot.snapshotId(), install)) {
                 return false;
             }
-            target.finish(job.shardId(), install, job.leaderEpoch(), job.wanted());
+            target.finishInstall(job.shardId(), install, job.leaderEpoch(), job.wanted());
             installed = true;
             LOG.info(
                     "event=replica_copied shard={} end_lsn={}",
@@ -238,9 +236,7 @@ final class SnapshotCopier implements AutoCloseable {
     private static void release(ProtocolClient client, long snapshotId) throws InterruptedException {
         var request = new ReplicaSnapshotChunkRequest(snapshotId, "", 0, 0);
         try {
-            await(
-                    client.send(ReplicationApis.REPLICA_SNAPSHOT_CHUNK, VERSION, request, RELEASE_TIMEOUT),
-                    RELEASE_TIMEOUT);
+            call(client, ReplicationApis.REPLICA_SNAPSHOT_CHUNK, request, RELEASE_TIMEOUT);
         } catch (IOException e) {
             // The leader releases an idle snapshot by itself.
         }
@@ -285,14 +281,10 @@ final class SnapshotCopier implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(THROTTLE_STEP_MS);
                 continue;
             }
-            var chunk = (ReplicaSnapshotChunkResponse) await(
-                    client.send(
-                            ReplicationApis.REPLICA_SNAPSHOT_CHUNK,
-                            VERSION,
-                            new ReplicaSnapshotChunkRequest(
-                                    snapshotId, file.name(), position, throttle.chunkBytes(CHUNK_BYTES)),
-                            CHUNK_TIMEOUT),
-                    CHUNK_TIMEOUT);
+            var request = new ReplicaSnapshotChunkRequest(
+                    snapshotId, file.name(), position, throttle.chunkBytes(CHUNK_BYTES));
+            var chunk = (ReplicaSnapshotChunkResponse)
+                    call(client, ReplicationApis.REPLICA_SNAPSHOT_CHUNK, request, CHUNK_TIMEOUT);
             check(chunk.error(), chunk.message());
             int size = chunk.bytes().sizeInBytes();
             if (size == 0) {
@@ -311,6 +303,11 @@ final class SnapshotCopier implements AutoCloseable {
         if (error != Errors.NONE) {
             throw new IOException(error + " " + message);
         }
+    }
+
+    private static ApiMessage call(ProtocolClient client, short apiKey, ApiMessage request, Duration timeout)
+            throws IOException, InterruptedException {
+        return await(client.send(apiKey, VERSION, request, timeout), timeout);
     }
 
     private static <T> T await(CompletableFuture<T> response, Duration timeout)

@@ -4,6 +4,7 @@ import io.braid.broker.peer.ReplicaSnapshotChunkRequest;
 import io.braid.broker.peer.ReplicaSnapshotChunkResponse;
 import io.braid.broker.peer.ReplicaSnapshotRequest;
 import io.braid.broker.peer.ReplicaSnapshotResponse;
+import io.braid.broker.shard.LeaderShards;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,28 +34,9 @@ import org.slf4j.LoggerFactory;
  * Serves shard snapshots: pins the files of a log for a follower and returns their contents. A snapshot is released
  * when its {@link SnapshotLease} ends. Thread-safe; files are read on reader threads.
  */
-public final class SnapshotSource implements AutoCloseable {
+final class SnapshotSource implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSource.class);
     private static final int MAX_CHUNK_BYTES = 4 << 20;
-
-    /** Takes a snapshot of a shard's log. */
-    @FunctionalInterface
-    public interface Logs {
-        /**
-         * Takes a snapshot asynchronously.
-         *
-         * @param forMove whether the copy replaces a replica that has records
-         * @param found receives the snapshot or the failure, on any thread
-         */
-        void snapshot(int shardId, boolean forMove, SnapshotCallback found);
-    }
-
-    /** Receives the result of a snapshot request. */
-    public interface SnapshotCallback {
-        void found(LogSnapshot snapshot);
-
-        void failed(Errors error, String message);
-    }
 
     /** A snapshot that is pinned for one follower. */
     private record Copy(int brokerId, int shardId, LogSnapshot snapshot, SnapshotLease lease) {
@@ -66,12 +49,12 @@ public final class SnapshotSource implements AutoCloseable {
     }
 
     private final NodeRuntime runtime;
-    private final Logs logs;
+    private final LeaderShards logs;
     private final Executor readers;
     private final Map<Long, Copy> copies = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
 
-    SnapshotSource(NodeRuntime runtime, Logs logs, Executor readers) {
+    SnapshotSource(NodeRuntime runtime, LeaderShards logs, Executor readers) {
         this.runtime = runtime;
         this.logs = logs;
         this.readers = readers;
@@ -82,15 +65,12 @@ public final class SnapshotSource implements AutoCloseable {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         int brokerId = request.follower().brokerId();
         boolean forMove = !Collections.disjoint(shard.removing(), shard.isr());
-        logs.snapshot(request.shardId(), forMove, new SnapshotCallback() {
-            @Override
-            public void found(LogSnapshot snapshot) {
+        var unused = logs.snapshot(request.shardId(), forMove).whenComplete((snapshot, failure) -> {
+            if (failure == null) {
                 read(context, () -> opened(brokerId, shard, snapshot), ReplicaSnapshotResponse::failed);
-            }
-
-            @Override
-            public void failed(Errors error, String message) {
-                context.reply(ReplicaSnapshotResponse.failed(error, message));
+            } else {
+                ApiError error = ApiError.fromThrowable(failure);
+                context.reply(ReplicaSnapshotResponse.failed(error.error(), error.messageWithFallback()));
             }
         });
     }

@@ -3,6 +3,7 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.ShardReplica;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -52,20 +53,20 @@ final class Acknowledgements {
     private void completeOrPark(AppendTask task) {
         long lsn = task.ackLsn();
         if (task.waitForCommit() && lsn > replica.commitLsn()) {
-            forCommit.add(lsn, task.deadlineMs(), new TaskAck(task));
+            park(task, lsn, forCommit);
         } else if (lsn > replica.ownLsn()) {
-            forDisk.add(lsn, task.deadlineMs(), new TaskAck(task));
+            park(task, lsn, forDisk);
         } else {
             task.onDone().run();
         }
     }
 
-    /** Notifies {@code ack} once the entries below the LSN are committed, possibly immediately. */
-    void whenCommitted(long lsn, long deadlineMs, WaitingAcks.Ack ack) {
+    /** Passes NONE to {@code ack} once the entries below the LSN are committed, possibly immediately. */
+    void whenCommitted(long lsn, long deadlineMs, Consumer<Errors> ack) {
         if (lsn <= replica.commitLsn()) {
-            ack.reached();
+            ack.accept(Errors.NONE);
         } else {
-            forCommit.add(lsn, deadlineMs, ack);
+            forCommit.add(lsn, deadlineMs, false, ack);
         }
     }
 
@@ -100,32 +101,17 @@ final class Acknowledgements {
         forDisk.fail(error);
     }
 
-    /** Completes the batches of one request. */
-    private final class TaskAck implements WaitingAcks.Ack {
-        private final AppendTask task;
+    private void park(AppendTask task, long lsn, WaitingAcks until) {
+        until.add(lsn, task.deadlineMs(), task.onDone() instanceof AppendTask.Response, error -> complete(task, error));
+    }
 
-        TaskAck(AppendTask task) {
-            this.task = task;
-        }
-
-        @Override
-        public boolean isResponse() {
-            return task.onDone() instanceof AppendTask.Response;
-        }
-
-        @Override
-        public void reached() {
-            if (task.waitForCommit()) {
-                assert task.ackLsn() <= replica.commitLsn() : "acks=all completes before its commit";
-                task.appends().forEach(replica::complete);
-            }
-            task.onDone().run();
-        }
-
-        @Override
-        public void failed(Errors error) {
+    private void complete(AppendTask task, Errors error) {
+        if (error != Errors.NONE) {
             task.fail(error, null);
-            task.onDone().run();
+        } else if (task.waitForCommit()) {
+            assert task.ackLsn() <= replica.commitLsn() : "acks=all completes before its commit";
+            task.appends().forEach(replica::complete);
         }
+        task.onDone().run();
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ final class AssignedShards {
     private final int brokerId;
     private final LogDirectories directories;
     private final OpenShards shards;
-    private final FollowNotifier following;
+    private final Supplier<FollowListener> following;
     private final OfflineShards offline;
     private final HeldShards held;
     private final LongAdder lostLogs = new LongAdder();
@@ -64,7 +65,7 @@ final class AssignedShards {
             int brokerId,
             LogDirectories directories,
             OpenShards shards,
-            FollowNotifier following,
+            Supplier<FollowListener> following,
             OfflineShards offline) {
         this.brokerId = brokerId;
         this.directories = directories;
@@ -241,14 +242,14 @@ final class AssignedShards {
             synchronized (opening) {
                 if (suspended.contains(id)) {
                     offline.onImage(now);
-                    following.onAssignment(before, now);
+                    notifyFollowing(before, now);
                     return;
                 }
                 removals.remove(id);
                 host = openOrDefer(id);
             }
         } catch (StoreException e) {
-            following.onAssignment(before, now);
+            notifyFollowing(before, now);
             return;
         } catch (LogDirectoryOfflineException e) {
             if (before == null) {
@@ -271,7 +272,28 @@ final class AssignedShards {
                 host.sweep().start(image);
             }
         });
-        following.onAssignment(before, now);
+        notifyFollowing(before, now);
+    }
+
+    /**
+     * Notifies the replication layer if an assignment changes the leader that this broker follows.
+     *
+     * @param before the previous assignment, or null if the shard did not involve this broker
+     */
+    private void notifyFollowing(ShardAssignment before, ShardAssignment now) {
+        boolean followed = before != null && before.followedBy(brokerId);
+        if (now.followedBy(brokerId)) {
+            boolean inSync = now.inSync().contains(brokerId);
+            boolean same = followed
+                    && before.leader() == now.leader()
+                    && before.leaderEpoch() == now.leaderEpoch()
+                    && before.inSync().contains(brokerId) == inSync;
+            if (!same) {
+                following.get().follow(now.shardId(), now.leader(), now.leaderEpoch(), inSync);
+            }
+        } else if (followed) {
+            following.get().unfollow(now.shardId());
+        }
     }
 
     /** Runs on the shard thread. */

@@ -2,8 +2,6 @@ package io.braid.broker.shard;
 
 import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.table.PartitionTable;
@@ -28,16 +26,13 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread.
  */
-final class ClosedTopics {
+final class ClosedTopics extends ShardComponent {
     /** The result of {@link #ends} for a topic that has records. */
     static final long NOT_EMPTY = -1;
 
     /** An upper bound on how long a request can arrive after one that was sent later. */
     private static final long MAX_DELAY_MS = 300_000;
 
-    private final ShardHost host;
-    private final ShardStore log;
-    private final ShardReplica replica;
     private final Map<Uuid, Closed> closed = new HashMap<>();
     /** Abandoned attempts, whose close requests may still arrive. */
     private final Map<Uuid, GivenUp> givenUp = new HashMap<>();
@@ -45,10 +40,8 @@ final class ClosedTopics {
     /** The topics of {@link ConditionalDeletions}. Any thread may remove one. */
     private Set<Uuid> fenced = ConcurrentHashMap.newKeySet();
 
-    ClosedTopics(ShardHost host, ShardStore log, ShardReplica replica) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
+    ClosedTopics(ShardHost host) {
+        super(host);
     }
 
     /**

@@ -20,24 +20,12 @@ import org.apache.kafka.common.protocol.Errors;
  * Deletes a topic only if its partition has a given end offset. The leader rejects writes from that check until it knows
  * the outcome, and the controller rejects the deletion if the leader has changed. Thread-safe.
  */
-public final class ConditionalDeletions {
+public record ConditionalDeletions(
+        Shards shards, Supplier<ClusterImage> images, Function<Command, CompletableFuture<CommandResult>> controller) {
     private static final long RETRY_MS = 200;
 
     /** The time after a deletion in which a write that was validated before it may still arrive. */
     private static final long LINGER_MS = 10_000;
-
-    private final Shards shards;
-    private final Supplier<ClusterImage> images;
-    private final Function<Command, CompletableFuture<CommandResult>> controller;
-
-    public ConditionalDeletions(
-            Shards shards,
-            Supplier<ClusterImage> images,
-            Function<Command, CompletableFuture<CommandResult>> controller) {
-        this.shards = shards;
-        this.images = images;
-        this.controller = controller;
-    }
 
     /** Returns the controller's result, or the reason why the deletion was not submitted. */
     public CompletableFuture<CommandResult> delete(Uuid topicId, long endOffset) {

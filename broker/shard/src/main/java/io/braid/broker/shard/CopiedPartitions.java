@@ -4,8 +4,6 @@ import io.braid.broker.shard.replica.AppendRule;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,23 +18,18 @@ import org.apache.kafka.common.protocol.Errors;
  * The partitions that links, moves and restores copy into a shard, and the leader's responses to the queries of
  * {@link MirrorShardAccess}. Each response waits until the log that it describes is committed. Owned by the shard thread.
  */
-final class CopiedPartitions implements AppendRule {
-    private final ShardHost host;
-    private final ShardStore log;
-    private final ShardReplica replica;
+final class CopiedPartitions extends ShardComponent implements AppendRule {
 
     /** Null until the first copy. */
     private CopyStaging staging;
 
-    CopiedPartitions(ShardHost host, ShardStore log, ShardReplica replica) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
+    CopiedPartitions(ShardHost host) {
+        super(host);
     }
 
     CopyStaging staging() {
         if (staging == null) {
-            staging = new CopyStaging(log, replica);
+            staging = new CopyStaging(replica);
         }
         return staging;
     }
@@ -44,7 +37,7 @@ final class CopiedPartitions implements AppendRule {
     /** A promotion aborts the copied transactions, but an unclean election can lose those markers. */
     @Override
     public void beforeBatch(PartitionAppend append, int row, long nowMs) throws IOException {
-        if (CopyStaging.hasOpenTransactions(log, row)) {
+        if (CopyStaging.hasOpenTransactions(replica, row)) {
             staging().abortTransactions(row, nowMs);
         }
     }
@@ -91,7 +84,7 @@ final class CopiedPartitions implements AppendRule {
         List<MirrorShardAccess.Transaction> open = new ArrayList<>();
         log.transactions().forEachOpen((row, producerId, epoch, firstOffset) -> {
             if (firstOffset < partitions.copiedEnd(row)) {
-                Uuid topic = new Uuid(partitions.topicIdMsb(row), partitions.topicIdLsb(row));
+                Uuid topic = topicIdOf(row);
                 if (topics.test(topic)) {
                     open.add(new MirrorShardAccess.Transaction(
                             topic, partitions.partition(row), producerId, firstOffset));

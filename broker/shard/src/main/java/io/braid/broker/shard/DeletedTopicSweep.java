@@ -1,6 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.ClusterImage;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.retention.ExpiryMarks;
@@ -8,9 +7,7 @@ import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the shard thread; slices are read in the background.
  */
-final class DeletedTopicSweep {
+final class DeletedTopicSweep extends ShardComponent {
     static final int TOPICS_PER_SLICE = 2_000;
     static final long PAUSE_MS = 1_000;
     static final long RETRY_MS = 10_000;
@@ -32,30 +29,14 @@ final class DeletedTopicSweep {
     /** The next slice of the sweep that started with a leader epoch, and the metadata version of that election. */
     private record Slice(int leaderEpoch, long minVersion, Uuid from, long dueMs) {}
 
-    private final ShardHost host;
-    private final ShardStore log;
-    private final Supplier<ClusterImage> newest;
-    private final Executor background;
-    private final ShardDeletions deletions;
-
     /** Null unless the sweep is pausing. */
     private Slice next;
 
     private long electionVersion;
     private int slicesInFlight;
 
-    /** @param newest supplies this broker's latest image, which is as new as any image that has validated an append */
-    DeletedTopicSweep(
-            ShardHost host,
-            ShardStore log,
-            Supplier<ClusterImage> newest,
-            Executor background,
-            ShardDeletions deletions) {
-        this.host = host;
-        this.log = log;
-        this.newest = newest;
-        this.background = background;
-        this.deletions = deletions;
+    DeletedTopicSweep(ShardHost host) {
+        super(host);
     }
 
     /** Starts a sweep before the epoch's first append. The image must show this broker as the leader. */
@@ -68,14 +49,17 @@ final class DeletedTopicSweep {
     }
 
     void tick(long nowMs) {
-        if (next == null && slicesInFlight == 0 && host.leaderEpoch() >= 0 && deletions.takeDeferred()) {
+        if (next == null
+                && slicesInFlight == 0
+                && host.leaderEpoch() >= 0
+                && host.deletions().takeDeferred()) {
             next = new Slice(host.leaderEpoch(), electionVersion, Uuid.ZERO_UUID, nowMs + RETRY_MS);
         }
         if (next == null || nowMs < next.dueMs() || next.leaderEpoch() != host.leaderEpoch()) {
             return;
         }
         // The runs may have gained topics since the election, so its image is too old.
-        ClusterImage image = newest.get();
+        ClusterImage image = context.image();
         if (image.version() >= next.minVersion()) {
             Slice slice = next;
             next = null;
@@ -91,7 +75,7 @@ final class DeletedTopicSweep {
             return; // the log is closed
         }
         slicesInFlight++;
-        background.execute(() -> {
+        context.background().execute(() -> {
             Set<Uuid> missing = new LinkedHashSet<>();
             Consumer<Uuid> check = topic -> {
                 if (!image.hasTopic(topic) && !ExpiryMarks.isReserved(topic)) {
@@ -111,7 +95,7 @@ final class DeletedTopicSweep {
                 host.submit(nowMs -> slicesInFlight--);
             }
             if (!missing.isEmpty()) {
-                host.submit(nowMs -> deletions.deleteTopics(missing.iterator(), nowMs));
+                host.submit(nowMs -> host.deletions().deleteTopics(missing.iterator(), nowMs));
             }
         });
     }

@@ -31,7 +31,7 @@ public final class ErasableShards {
     }
 
     public ErasureIndex index() {
-        return open.erasures();
+        return open.context().erasures();
     }
 
     /**

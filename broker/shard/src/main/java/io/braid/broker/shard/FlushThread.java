@@ -59,7 +59,7 @@ final class FlushThread implements Runnable {
 
     private static void flush(ShardHost host) {
         try {
-            host.flushed(host.flusher().flush());
+            host.flushed(host.log().flusher().flush());
         } catch (IOException | RuntimeException e) {
             host.flushFailed(e);
         }

@@ -1,6 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.retention.ExpiryMarks;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * leftovers of moves. The marks precede the deletion in the log, so a failover cannot keep the deletion without them.
  * Owned by the shard thread.
  */
-final class FollowedDeletions {
+final class FollowedDeletions extends ShardComponent {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedDeletions.class);
 
     /** A lookup fails if a merge replaces its files. */
@@ -29,19 +28,13 @@ final class FollowedDeletions {
 
     private record Request(List<LogStartAdvance> deletions, int leaderEpoch, CompletableFuture<Void> done) {}
 
-    private final ShardHost host;
-    private final ShardReplica replica;
-    private final ShardHost.Context context;
-
     /** The request that {@link #markOne} can still extend, or null. */
     private Request collecting;
 
     private CompletableFuture<Void> previous = CompletableFuture.completedFuture(null);
 
-    FollowedDeletions(ShardHost host, ShardReplica replica, ShardHost.Context context) {
-        this.host = host;
-        this.replica = replica;
-        this.context = context;
+    FollowedDeletions(ShardHost host) {
+        super(host);
     }
 
     /**
@@ -56,7 +49,7 @@ final class FollowedDeletions {
 
     /** Returns whether a view or scan reads the last record of a deletion. */
     boolean needsMark(Uuid topicId, int partition, long newLogStart) {
-        ClusterImage image = context.moves().get().image();
+        ClusterImage image = context.image();
         return image.metadataVersion() >= MetadataVersion.EXPIRY_MARKS
                 && !context.expiryKeys()
                         .in(image)
@@ -83,16 +76,16 @@ final class FollowedDeletions {
         if (!prepare(request, nowMs)) {
             return;
         }
-        ClusterImage image = context.moves().get().image();
+        ClusterImage image = context.image();
         if (image.metadataVersion() < MetadataVersion.EXPIRY_MARKS) {
             request.done.complete(null);
             return;
         }
-        PartitionRetention.View log = host.log().retentionView();
+        PartitionRetention.View view = log.retentionView();
         context.moveReaders().execute(() -> {
             try {
                 List<LogStartAdvance> marks = ExpiryMarks.of(
-                        request.deletions, log, context.expiryKeys().in(image));
+                        request.deletions, view, context.expiryKeys().in(image));
                 host.submit(laterMs -> load(request, marks, laterMs));
             } catch (IOException | RuntimeException e) {
                 host.submit(
@@ -114,9 +107,7 @@ final class FollowedDeletions {
         if (marks.isEmpty()) {
             request.done.complete(null);
         } else if (prepare(request, nowMs)) {
-            RowPrefetch rows = host.log().prefetch();
-            marks.forEach(
-                    one -> rows.add(one.topicIdMsb(), one.topicIdLsb(), one.partition(), RowPrefetch.NO_PRODUCER));
+            RowPrefetch rows = prefetch(marks);
             if (rows.isEmpty()) {
                 append(request, marks, rows, nowMs);
             } else {

@@ -1,4 +1,4 @@
-package io.braid.broker.replication;
+package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -17,7 +17,5 @@ public interface FollowerShards {
     void apply(FetchResult response, Consumer<FollowerPosition> position);
 
     /** Like {@link #apply} for a small response, which may be applied on the calling thread. */
-    default void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
-        apply(response, position);
-    }
+    void applyInline(FetchResult response, Consumer<FollowerPosition> position);
 }

@@ -1,6 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.log.SharedLog;
 import io.braid.log.config.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,32 +9,25 @@ import java.util.concurrent.CompletableFuture;
  * Requests fsyncs of a shard's log if {@code flush=group}, and otherwise only on demand. One request is in flight at
  * a time, and another follows if more was appended meanwhile. Owned by the shard thread.
  */
-final class GroupFlush {
-    private final ShardHost host;
-    private final SharedLog log;
-    private final FlushMode mode;
-    private final FlushThread thread;
+final class GroupFlush extends ShardComponent {
 
     private final List<CompletableFuture<Void>> awaitingCurrent = new ArrayList<>();
     private final List<CompletableFuture<Void>> awaitingNext = new ArrayList<>();
     private boolean requested;
 
-    GroupFlush(ShardHost host, SharedLog log, FlushMode mode, FlushThread thread) {
-        this.host = host;
-        this.log = log;
-        this.mode = mode;
-        this.thread = thread;
+    GroupFlush(ShardHost host) {
+        super(host);
     }
 
     /** Requests an fsync after an append. */
     void request() {
-        if ((mode == FlushMode.GROUP || !awaitingNext.isEmpty()) && !requested && !host.offline()) {
+        if ((context.config().flush() == FlushMode.GROUP || !awaitingNext.isEmpty()) && !requested && !host.offline()) {
             requested = true;
             if (!awaitingNext.isEmpty()) {
                 awaitingCurrent.addAll(awaitingNext);
                 awaitingNext.clear();
             }
-            thread.request(host);
+            context.flushThread().request(host);
         }
     }
 
@@ -52,7 +44,7 @@ final class GroupFlush {
 
     /** Requests an fsync if the log has unflushed entries. */
     void requestIfBehind() {
-        if (mode == FlushMode.GROUP && log.nextLsn() > log.flushedLsn()) {
+        if (context.config().flush() == FlushMode.GROUP && log.nextLsn() > log.flushedLsn()) {
             request();
         }
     }

@@ -1,6 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,21 +19,18 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread.
  */
-final class HeldAppends implements AppendStage {
+final class HeldAppends extends ShardComponent implements AppendStage {
     /** Matches the retry backoff of the Java client. */
     static final long MAX_WAIT_MS = 100;
 
     private record Held(AppendTask task, long untilMs) {}
 
-    private final ShardHost host;
-    private final ShardReplica replica;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private int followedEpoch = -1;
     private long quietUntilMs;
 
     HeldAppends(ShardHost host) {
-        this.host = host;
-        this.replica = host.replica();
+        super(host);
     }
 
     /** Records that this broker led the previous epoch, so appends now come from stale clients and are not held. */

@@ -1,9 +1,6 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.Command;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,34 +11,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the shard thread; results arrive on other threads and are passed to it.
  */
-final class InSyncChanges {
+final class InSyncChanges extends ShardComponent {
     private static final Logger LOG = LoggerFactory.getLogger(InSyncChanges.class);
 
-    private final int shardId;
-    private final ShardReplica replica;
     private final InSyncWithdrawal withdrawal;
-    private final InSyncProposer proposer;
-    private final Consumer<LongConsumer> shardThread;
-    private final Runnable onLeaderResult;
 
-    /**
-     * Creates the component for one shard.
-     *
-     * @param onLeaderResult runs on the shard thread when the leader receives a result, which may allow a commit
-     */
-    InSyncChanges(
-            int shardId,
-            ShardReplica replica,
-            InSyncWithdrawal withdrawal,
-            InSyncProposer proposer,
-            Consumer<LongConsumer> shardThread,
-            Runnable onLeaderResult) {
-        this.shardId = shardId;
-        this.replica = replica;
+    InSyncChanges(ShardHost host, InSyncWithdrawal withdrawal) {
+        super(host);
         this.withdrawal = withdrawal;
-        this.proposer = proposer;
-        this.shardThread = shardThread;
-        this.onLeaderResult = onLeaderResult;
     }
 
     /** Proposes to remove this replica from the ISR, if that is due. */
@@ -57,37 +34,39 @@ final class InSyncChanges {
     private void submit(Command.AlterShard command) {
         LOG.info(
                 "event=in_sync_set_proposed shard={} epoch={} version={} members={}",
-                shardId,
+                host.shardId(),
                 command.leaderEpoch(),
                 command.version(),
                 command.inSync());
-        var unused = proposer.propose(command).whenComplete((result, thrown) -> {
+        var unused = context.proposer().propose(command).whenComplete((result, thrown) -> {
             Errors error = thrown == null ? result.error() : Errors.REQUEST_TIMED_OUT;
-            shardThread.accept(nowMs -> onResult(command, error, nowMs));
+            host.submit(nowMs -> onResult(command, error, nowMs));
         });
     }
 
     private void onResult(Command.AlterShard command, Errors error, long nowMs) {
         if (error != Errors.NONE) {
-            LOG.info("event=in_sync_set_refused shard={} version={} error={}", shardId, command.version(), error);
+            LOG.info(
+                    "event=in_sync_set_refused shard={} version={} error={}", host.shardId(), command.version(), error);
         }
         replica.onProposalResult(command, error, nowMs);
-        onLeaderResult.run();
+        host.markDirty(); // The result may allow a commit.
     }
 
     private void leave(Command.AlterShard command) {
         LOG.warn(
                 "event=in_sync_set_left shard={} epoch={} version={} members={}",
-                shardId,
+                host.shardId(),
                 command.leaderEpoch(),
                 command.version(),
                 command.inSync());
-        var unused = proposer.propose(command)
-                .whenComplete((result, thrown) -> shardThread.accept(nowMs -> {
+        var unused = context.proposer()
+                .propose(command)
+                .whenComplete((result, thrown) -> host.submit(nowMs -> {
                     if (thrown != null || result.error() != Errors.NONE) {
                         LOG.info(
                                 "event=in_sync_set_not_left shard={} error={}",
-                                shardId,
+                                host.shardId(),
                                 thrown == null ? result : thrown);
                     }
                     withdrawal.onResult(nowMs);

@@ -2,9 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.KeyCheck;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ShardReplica;
 import java.util.function.Consumer;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -12,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * committed, looks up the last one on another thread, and submits the batch. If the key was written meanwhile, it starts
  * again. Other appends continue throughout. Owned by the shard thread.
  */
-public final class KeyedAppend implements AppendTask.Response {
+public final class KeyedAppend extends ShardComponent implements AppendTask.Response {
     /** Finds the last committed record of the batch's key. */
     @FunctionalInterface
     public interface Lookup {
@@ -20,15 +18,12 @@ public final class KeyedAppend implements AppendTask.Response {
         void start(Shards.Snapshots shard, Consumer<KeyCheck.Found> result);
     }
 
-    private final ShardHost host;
-    private final ShardReplica replica;
     private final AppendTask task;
     private final PartitionAppend append;
     private final Lookup lookup;
 
     private KeyedAppend(ShardHost host, AppendTask task, Lookup lookup) {
-        this.host = host;
-        this.replica = host.replica();
+        super(host);
         this.task = task;
         this.append = task.appends().get(0);
         this.lookup = lookup;
@@ -49,11 +44,7 @@ public final class KeyedAppend implements AppendTask.Response {
             reject(Errors.NOT_LEADER_OR_FOLLOWER, null);
             return;
         }
-        Uuid id = append.topicId();
-        int row = host.log()
-                .partitions()
-                .cached(id.getMostSignificantBits(), id.getLeastSignificantBits(), append.partition());
-        if (replica.watchKey(append, row)) {
+        if (replica.watchKey(append, cachedRow(append.topicId(), append.partition()))) {
             lookUp(Errors.NONE);
         } else {
             host.appends().whenCommitted(replica.nextLsn(), task.deadlineMs(), this::lookUp);

@@ -1,8 +1,9 @@
-package io.braid.broker.replication;
+package io.braid.broker.shard;
 
-import io.braid.broker.shard.ReplicaInterest;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.ReplicaFetch;
+import io.braid.log.copy.LogSnapshot;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -27,4 +28,11 @@ public interface LeaderShards {
 
     /** Cancels the waiting fetch with this interest. */
     void forget(int shardId, ReplicaInterest interest);
+
+    /**
+     * Pins the files of the shard's log for a follower. Fails with the exception of a Kafka error.
+     *
+     * @param forMove whether the copy replaces a replica that has records
+     */
+    CompletableFuture<LogSnapshot> snapshot(int shardId, boolean forMove);
 }

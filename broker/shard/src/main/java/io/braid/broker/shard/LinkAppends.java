@@ -11,20 +11,19 @@ import org.slf4j.LoggerFactory;
  * Holds a mirror link's append that deletes records until {@link FollowedDeletions} has marked them. Later appends of
  * links keep their order. Owned by the shard thread.
  */
-final class LinkAppends implements AppendStage {
+final class LinkAppends extends ShardComponent implements AppendStage {
     private static final Logger LOG = LoggerFactory.getLogger(LinkAppends.class);
 
     /** Copying continues without marks while a lookup takes longer, as when the object store hangs. */
     static final long MAX_WAIT_MS = 5_000;
 
-    private final ShardHost host;
     private final FollowedDeletions deletions;
     private final ArrayDeque<AppendTask> waiting = new ArrayDeque<>(0);
     private boolean marking;
     private long deadlineMs;
 
     LinkAppends(ShardHost host, FollowedDeletions deletions) {
-        this.host = host;
+        super(host);
         this.deletions = deletions;
     }
 

@@ -1,36 +1,25 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.SharedLog;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Schedules the maintenance of a shard's log. The shard thread, which owns this object, polls for due work, and long
  * jobs run in the background. The log must not be closed before {@link #awaitJobs} has returned.
  */
-final class LogMaintenance {
+final class LogMaintenance extends ShardComponent {
     /** The number of inline batches after which the shard thread polls without waiting for its timer. */
     private static final int BATCHES_PER_POLL = 1024;
 
-    private final SharedLog log;
-    private final ShardReplica replica;
-    private final Executor background;
     private final AtomicInteger jobs = new AtomicInteger(); // Running and queued jobs.
-    private final Runnable onProgress;
 
     /** Whether writes wait for a flush, whose next step must then start without waiting for a timer. */
     private volatile boolean urgent;
 
     private int batchesSincePoll;
 
-    /** @param onProgress called on another thread to request a {@link #poll} */
-    LogMaintenance(SharedLog log, ShardReplica replica, Executor background, Runnable onProgress) {
-        this.log = log;
-        this.replica = replica;
-        this.background = background;
-        this.onProgress = onProgress;
+    LogMaintenance(ShardHost host) {
+        super(host);
     }
 
     /** Submits the due work to the background executor. */
@@ -51,17 +40,22 @@ final class LogMaintenance {
         batchesSincePoll += batches;
         if (batchesSincePoll >= BATCHES_PER_POLL) {
             batchesSincePoll = 0;
-            onProgress.run();
+            requestPoll();
         }
+    }
+
+    /** Any thread. */
+    private void requestPoll() {
+        host.submit(nowMs -> host.markDirty());
     }
 
     private void inBackground(Runnable job) {
         jobs.incrementAndGet();
-        background.execute(() -> {
+        context.background().execute(() -> {
             try {
                 job.run();
                 if (urgent) {
-                    onProgress.run();
+                    requestPoll();
                 }
             } finally {
                 jobs.decrementAndGet();

@@ -17,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  * in the caller's image, and fails in any other epoch. If that image is also this broker's, and shows that a topic
  * accepts no copies, then no leader appends a copy after the response until the topic accepts them again.
  */
-public final class MirrorShardAccess {
+public record MirrorShardAccess(Shards shards) {
     /** A partition of a local topic. */
     public record Partition(Uuid topicId, int partition) {}
 
@@ -29,12 +29,6 @@ public final class MirrorShardAccess {
         static <T> Result<T> failed(Errors error) {
             return new Result<>(error, List.of());
         }
-    }
-
-    private final Shards shards;
-
-    public MirrorShardAccess(Shards shards) {
-        this.shards = shards;
     }
 
     /**

@@ -106,20 +106,8 @@ final class OpenShards {
         keyPolicy = policy;
     }
 
-    OpenTransactionLimit transactionLimit() {
-        return context.transactionLimit();
-    }
-
-    StateCounters counters() {
-        return context.counters();
-    }
-
-    ErasureIndex erasures() {
-        return context.erasures();
-    }
-
-    ExpiryKeys expiryKeys() {
-        return context.expiryKeys();
+    ShardHost.Context context() {
+        return context;
     }
 
     void start() {

@@ -1,8 +1,6 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.SharedLog;
 import io.braid.log.table.RowPrefetch;
 import java.util.ArrayDeque;
 import org.agrona.collections.Int2IntCounterMap;
@@ -15,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread.
  */
-final class ParkedAppends implements AppendStage {
+final class ParkedAppends extends ShardComponent implements AppendStage {
     /** The maximum wait for a flush. Clients wait 30 s for a response by default. */
     static final long MAX_FLUSH_WAIT_MS = 10_000;
 
@@ -27,21 +25,14 @@ final class ParkedAppends implements AppendStage {
 
     private record Throttled(AppendTask task, long untilMs) {}
 
-    private final ShardHost host;
-    private final SharedLog log;
-    private final ShardReplica replica;
-    private final StateCounters counters;
     private final ArrayDeque<Throttled> throttled = new ArrayDeque<>();
     private final LoadQueue<AppendTask> loading;
 
     /** The number of batches in {@link #loading}, by the hash of their partition. */
     private Int2IntCounterMap loadingPartitions = new Int2IntCounterMap(0);
 
-    ParkedAppends(ShardHost host, StateCounters counters) {
-        this.host = host;
-        this.log = host.log();
-        this.replica = host.replica();
-        this.counters = counters;
+    ParkedAppends(ShardHost host) {
+        super(host);
         this.loading = new LoadQueue<>(host::readRows, this::onLoaded);
     }
 
@@ -54,7 +45,7 @@ final class ParkedAppends implements AppendStage {
             return awaitRows(task, nowMs);
         }
         throttled.add(new Throttled(task, Math.min(task.deadlineMs(), nowMs + MAX_FLUSH_WAIT_MS)));
-        counters.parkedForFlush().add(task.appends().size());
+        context.counters().parkedForFlush().add(task.appends().size());
         return true;
     }
 
@@ -81,7 +72,7 @@ final class ParkedAppends implements AppendStage {
         for (PartitionAppend append : task.appends()) {
             loadingPartitions.incrementAndGet(hash(append));
         }
-        counters.parkedForLoad().add(task.appends().size());
+        context.counters().parkedForLoad().add(task.appends().size());
         loading.add(task, rows, nowMs);
         return true;
     }
@@ -129,7 +120,7 @@ final class ParkedAppends implements AppendStage {
             if (next.untilMs() > nowMs) {
                 throttled.add(next);
             } else {
-                counters.rejectedForFlush().add(next.task().appends().size());
+                context.counters().rejectedForFlush().add(next.task().appends().size());
                 next.task().reject(replica, Errors.REQUEST_TIMED_OUT, FLUSH_BEHIND);
             }
         }

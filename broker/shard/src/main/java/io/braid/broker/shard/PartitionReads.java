@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -59,6 +60,13 @@ public final class PartitionReads<T> {
                         shardId, of.partitions(), slice -> captureAll(slice, capture, of.cold()), onShardDone);
             }
         });
+    }
+
+    /** Like {@link #start} on the shards' threads. The caller must continue with {@link #loadCold}. */
+    public CompletableFuture<Void> capture(ShardAccess shards, Capture<T> capture) {
+        CompletableFuture<Void> captured = new CompletableFuture<>();
+        start(shards, false, capture, () -> captured.complete(null));
+        return captured;
     }
 
     private static <T> Shards.ShardRead captureAll(List<T> partitions, Capture<T> capture, ColdPartitions cold) {

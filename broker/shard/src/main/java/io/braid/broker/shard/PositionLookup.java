@@ -3,21 +3,20 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.table.PartitionState;
-import io.braid.log.table.PartitionTable;
 import io.braid.log.table.StoredPartitions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One query for the positions of mirrored partitions. The shard thread reads the cached partitions, and a reader thread
  * then reads the others from the runs, as for {@link ColdPartitions}. Used by one thread at a time.
  */
-final class PositionLookup {
-    private final ShardHost host;
+final class PositionLookup extends ShardComponent {
     private final List<MirrorShardAccess.Partition> partitions;
     private final Consumer<MirrorShardAccess.Result<CopyPosition>> response;
     private final CopyPosition[] positions;
@@ -28,7 +27,7 @@ final class PositionLookup {
             ShardHost host,
             List<MirrorShardAccess.Partition> partitions,
             Consumer<MirrorShardAccess.Result<CopyPosition>> response) {
-        this.host = host;
+        super(host);
         this.partitions = partitions;
         this.response = response;
         this.positions = new CopyPosition[partitions.size()];
@@ -38,11 +37,11 @@ final class PositionLookup {
         if (!host.copies().leads(leaderEpoch, nowMs, response)) {
             return;
         }
-        PartitionTable table = host.log().partitions();
+
         for (int i = 0; i < positions.length; i++) {
-            int partition = partitions.get(i).partition();
-            int row = table.cached(idMsb(i), idLsb(i), partition);
-            if (row < 0 && table.mayBeStored(idMsb(i), idLsb(i), partition)) {
+            MirrorShardAccess.Partition one = partitions.get(i);
+            int row = cachedRow(one.topicId(), one.partition());
+            if (row < 0 && mayBeStored(one.topicId(), one.partition())) {
                 cold.add(i);
             } else {
                 positions[i] = host.copies().position(row);
@@ -53,7 +52,7 @@ final class PositionLookup {
             return;
         }
         try {
-            StoredPartitions stored = host.log().openStored();
+            StoredPartitions stored = log.openStored();
             host.copies().respond(Arrays.asList(positions), committed -> {
                 if (committed.error() == Errors.NONE) {
                     host.rowReads().execute(() -> response.accept(readCold(stored) ? committed : unreadable()));
@@ -70,8 +69,11 @@ final class PositionLookup {
     private boolean readCold(StoredPartitions stored) {
         try (stored) {
             for (int i : cold) {
-                PartitionState state =
-                        stored.find(idMsb(i), idLsb(i), partitions.get(i).partition());
+                Uuid id = partitions.get(i).topicId();
+                PartitionState state = stored.find(
+                        id.getMostSignificantBits(),
+                        id.getLeastSignificantBits(),
+                        partitions.get(i).partition());
                 positions[i] = state == null
                         ? CopyPosition.EMPTY
                         : new CopyPosition(
@@ -85,13 +87,5 @@ final class PositionLookup {
 
     private static MirrorShardAccess.Result<CopyPosition> unreadable() {
         return MirrorShardAccess.Result.failed(Errors.KAFKA_STORAGE_ERROR);
-    }
-
-    private long idMsb(int i) {
-        return partitions.get(i).topicId().getMostSignificantBits();
-    }
-
-    private long idLsb(int i) {
-        return partitions.get(i).topicId().getLeastSignificantBits();
     }
 }

@@ -12,31 +12,20 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The state of ranges of partitions on a settled leader, at one moment. Immutable and usable from any thread. */
-public final class RangeSnapshot {
+/**
+ * The state of ranges of partitions on a settled leader, at one moment. Immutable and usable from any thread.
+ *
+ * @param pending the partitions with an uncommitted entry or transaction marker, whose visible offsets the tables lack
+ */
+public record RangeSnapshot(
+        TopicRanges selected,
+        int leaderEpoch,
+        TableSnapshot tables,
+        PartitionViews views,
+        Map<Integer, PartitionSnapshot> pending) {
     /** Receives partitions. */
     public interface Visitor {
         void visit(int storedAs, PartitionSnapshot snapshot) throws IOException;
-    }
-
-    private final TopicRanges selected;
-    private final int leaderEpoch;
-    private final TableSnapshot tables;
-    private final PartitionViews views;
-    private final Map<Integer, PartitionSnapshot> pending;
-
-    /** @param pending the partitions with an uncommitted entry or transaction marker, whose visible offsets the tables lack */
-    RangeSnapshot(
-            TopicRanges selected,
-            int leaderEpoch,
-            TableSnapshot tables,
-            PartitionViews views,
-            Map<Integer, PartitionSnapshot> pending) {
-        this.selected = selected;
-        this.leaderEpoch = leaderEpoch;
-        this.tables = tables;
-        this.views = views;
-        this.pending = pending;
     }
 
     /** Visits the partitions that have ever had data, in order, without caching their rows. Blocks. */

@@ -2,9 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
-import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.ReplicaLog;
-import io.braid.log.SharedLog;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryRun;
@@ -26,26 +24,18 @@ import org.slf4j.LoggerFactory;
  * behind, entries are dropped and fetched again after a backoff. The commit LSN of such a response still applies,
  * because the flush may be waiting for it.
  */
-final class ReplicaFollowing {
+final class ReplicaFollowing extends ShardComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFollowing.class);
 
-    private final ShardHost host;
-    private final SharedLog log;
-    private final ShardReplica replica;
     private final FetchNotifier notifier;
-    private final StateCounters counters;
     private final LoadQueue<Received> loading;
 
     /** @param deferred whether the response's entries were dropped to wait for a flush */
     private record Received(FetchResult response, boolean deferred, Consumer<FollowerPosition> next) {}
 
-    ReplicaFollowing(
-            ShardHost host, SharedLog log, ShardReplica replica, FetchNotifier notifier, StateCounters counters) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
+    ReplicaFollowing(ShardHost host, FetchNotifier notifier) {
+        super(host);
         this.notifier = notifier;
-        this.counters = counters;
         this.loading = new LoadQueue<>(host::readRows, this::onLoaded);
     }
 
@@ -85,7 +75,7 @@ final class ReplicaFollowing {
         boolean appends = !host.offline() && replica.isFollower() && !entries.isEmpty();
         boolean deferred = appends && log.isFlushBehind();
         if (deferred) {
-            counters.deferredFetches().increment();
+            context.counters().deferredFetches().increment();
             entries.release();
             entries = EntryRun.empty(entries.firstLsn());
         } else if (appends) {

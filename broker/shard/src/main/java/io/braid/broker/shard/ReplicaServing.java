@@ -2,8 +2,6 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.ReplicaFetch;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.SharedLog;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.read.EntryReader;
@@ -28,16 +26,12 @@ import org.slf4j.LoggerFactory;
  * without further messages between the leader session and the shard. Owned by the shard thread; entries are read on
  * other threads.
  */
-final class ReplicaServing {
+final class ReplicaServing extends ShardComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaServing.class);
 
     /** The maximum number of attempts for a read that fails because of segment deletion or log truncation. */
     private static final int MAX_READ_ATTEMPTS = 3;
 
-    private final int shardId;
-    private final SharedLog log;
-    private final ShardReplica replica;
-    private final ShardThread thread;
     private final List<Served> fetches = new ArrayList<>();
     /** The fetches that wait for entries, one per interest. */
     private final Map<ReplicaInterest, Served> waiting = new LinkedHashMap<>();
@@ -50,11 +44,8 @@ final class ReplicaServing {
     private record Served(
             ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {}
 
-    ReplicaServing(int shardId, SharedLog log, ShardReplica replica, ShardThread thread) {
-        this.shardId = shardId;
-        this.log = log;
-        this.replica = replica;
-        this.thread = thread;
+    ReplicaServing(ShardHost host) {
+        super(host);
     }
 
     void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
@@ -82,7 +73,7 @@ final class ReplicaServing {
         if (reportedNextLsn != replica.nextLsn()) {
             serveWaiting();
         } else if (reportedCommitLsn != commitLsn) {
-            waiting.keySet().forEach(interest -> interest.onCommit(shardId, replica.leaderEpoch(), commitLsn));
+            waiting.keySet().forEach(interest -> interest.onCommit(host.shardId(), replica.leaderEpoch(), commitLsn));
         }
         reportedNextLsn = replica.nextLsn();
         reportedCommitLsn = commitLsn;
@@ -128,10 +119,10 @@ final class ReplicaServing {
         } else if (replica.hasEntriesFor(served.fetch(), response)) {
             EntryReader reader = readers.computeIfAbsent(served.fetch().brokerId(), id -> new EntryReader());
             EntryView view = log.entries();
-            thread.handOff(served.reads(), () -> read(served, response, reader, view, 1));
+            host.thread().handOff(served.reads(), () -> read(served, response, reader, view, 1));
         } else if (response.matches() && served.interest() != null) {
             waiting.put(served.interest(), served);
-            served.interest().onCommit(shardId, response.leaderEpoch(), response.commitLsn());
+            served.interest().onCommit(host.shardId(), response.leaderEpoch(), response.commitLsn());
         } else if (served.fetch().leaderEpoch() > replica.leaderEpoch() && served.interest() != null) {
             waiting.put(served.interest(), served); // The follower learned of our election before we did.
         } else {
@@ -159,7 +150,7 @@ final class ReplicaServing {
             // A shortage of buffer memory is temporary, and the follower retries.
             LOG.error(
                     "event=replica_read_failed shard={} lsn={}",
-                    shardId,
+                    host.shardId(),
                     served.fetch().fetchLsn(),
                     e);
             whole = response.failed(Errors.KAFKA_STORAGE_ERROR);
@@ -171,7 +162,7 @@ final class ReplicaServing {
      * Retries a read after checking leadership again, because a truncated log may now hold another leader's entries.
      */
     private boolean readAgain(Served served, EntryReader reader, int attempt) {
-        return thread.submit(nowMs -> {
+        return host.thread().submit(nowMs -> {
             FetchResult response = replica.respond(served.fetch());
             if (replica.hasEntriesFor(served.fetch(), response)) {
                 EntryView view = log.entries();

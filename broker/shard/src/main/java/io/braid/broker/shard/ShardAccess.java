@@ -16,21 +16,13 @@ public interface ShardAccess {
      *
      * @param look returns the read for one slice; a slice is skipped if the read cannot be submitted
      */
-    default <T> void readInSlices(
-            int shardId, List<T> items, Function<List<T>, Shards.ShardRead> look, Runnable onDone) {
-        read(shardId, look.apply(items), onDone);
-    }
+    <T> void readInSlices(int shardId, List<T> items, Function<List<T>, Shards.ShardRead> look, Runnable onDone);
 
     /** Like {@link #read}, but may use the calling thread if the shard's thread is idle. */
-    default void readInline(int shardId, Shards.ShardRead look, Runnable onDone) {
-        read(shardId, look, onDone);
-    }
+    void readInline(int shardId, Shards.ShardRead look, Runnable onDone);
 
     /** Like {@link #readInSlices} for removing registrations, which would leak if a full queue dropped the removal. */
-    default <T> void unregister(
-            int shardId, List<T> items, Function<List<T>, Shards.ShardRead> removal, Runnable onDone) {
-        readInSlices(shardId, items, removal, onDone);
-    }
+    <T> void unregister(int shardId, List<T> items, Function<List<T>, Shards.ShardRead> removal, Runnable onDone);
 
     /** Removes one registration, even if the shard's queue is full. */
     default void unregister(int shardId, Shards.ShardRead removal) {

@@ -2,14 +2,11 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.SharedLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.collections.IntHashSet;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -19,11 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread.
  */
-final class ShardAppends {
-    private final ShardHost host;
-    private final SharedLog log;
-    private final ShardReplica replica;
-    private final ClosedTopics closed;
+final class ShardAppends extends ShardComponent {
     private final ParkedAppends parked;
     private final HeldAppends held;
     private final List<AppendStage> stages;
@@ -36,12 +29,9 @@ final class ShardAppends {
 
     private volatile boolean appendDropped;
 
-    ShardAppends(ShardHost host, FollowedDeletions followed, StateCounters counters) {
-        this.host = host;
-        this.log = host.log();
-        this.replica = host.replica();
-        this.closed = host.closed();
-        this.parked = new ParkedAppends(host, counters);
+    ShardAppends(ShardHost host, FollowedDeletions followed) {
+        super(host);
+        this.parked = new ParkedAppends(host);
         this.held = new HeldAppends(host);
         this.stages = List.of(
                 KeyedAppend.stage(host),
@@ -65,11 +55,7 @@ final class ShardAppends {
      */
     void addInternal(AppendTask task, long nowMs) {
         for (PartitionAppend append : task.appends()) {
-            Uuid id = append.topicId();
-            int row = host.leaderEpoch() < 0
-                    ? -1
-                    : log.partitions()
-                            .cached(id.getMostSignificantBits(), id.getLeastSignificantBits(), append.partition());
+            int row = host.leaderEpoch() < 0 ? -1 : cachedRow(append.topicId(), append.partition());
             if (row >= 0) {
                 internalRows.add(row);
             }
@@ -133,7 +119,7 @@ final class ShardAppends {
             task.fail(Errors.NETWORK_EXCEPTION, "this broker is isolated from the cluster");
             replica.onBatchesDropped();
         } else {
-            closed.admit(task.appends(), batches);
+            host.closed().admit(task.appends(), batches);
         }
     }
 
@@ -168,17 +154,7 @@ final class ShardAppends {
 
     /** Like {@link ShardHost#whenCommitted} with a deadline. */
     void whenCommitted(long lsn, long deadlineMs, Consumer<Errors> response) {
-        acks.whenCommitted(lsn, deadlineMs, new WaitingAcks.Ack() {
-            @Override
-            public void reached() {
-                response.accept(Errors.NONE);
-            }
-
-            @Override
-            public void failed(Errors error) {
-                response.accept(error);
-            }
-        });
+        acks.whenCommitted(lsn, deadlineMs, response);
     }
 
     /**

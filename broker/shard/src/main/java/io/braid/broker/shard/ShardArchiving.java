@@ -1,30 +1,23 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.SharedLog;
 import io.braid.log.archive.Leader;
 import io.braid.log.remote.ObjectName;
 import java.io.IOException;
 
 /** Drives the archive of a shard's log, and appends its entries through the replica. Owned by the shard thread. */
-public final class ShardArchiving {
+public final class ShardArchiving extends ShardComponent {
     /** A busy shard is maintained after every append, which is far more often than the archive needs. */
     private static final long POLL_INTERVAL_MS = 5;
 
     private static final long MAX_PAUSE_MS = 10_000;
     private static final long NOT_PAUSED = Long.MIN_VALUE / 2;
 
-    private final ShardHost host;
-    private final SharedLog log;
-    private final ShardReplica replica;
     private final Leader role = new Role();
     private long polledMs;
     private long pausedMs = NOT_PAUSED;
 
-    ShardArchiving(ShardHost host, SharedLog log, ShardReplica replica) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
+    ShardArchiving(ShardHost host) {
+        super(host);
     }
 
     void maintain(long nowMs) {

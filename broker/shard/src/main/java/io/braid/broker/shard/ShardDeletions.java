@@ -1,14 +1,10 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.retention.LogStartAdvance;
-import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionPolicy;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -20,34 +16,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Owned by the shard thread; retention scans run in the background.
  */
-final class ShardDeletions {
+final class ShardDeletions extends ShardComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ShardDeletions.class);
 
     /** The number of topics to delete before other work may run. */
     private static final int TOPICS_PER_SLICE = 256;
 
-    private final ShardHost host;
-    private final ShardStore log;
-    private final ShardReplica replica;
     private final FollowedDeletions marks;
-    private final RetentionChecks checks;
     private final ShardRetention retention;
 
     private boolean deferred;
 
-    ShardDeletions(
-            ShardHost host,
-            ShardStore log,
-            ShardReplica replica,
-            FollowedDeletions marks,
-            RetentionChecks checks,
-            Executor background) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
+    ShardDeletions(ShardHost host, FollowedDeletions marks) {
+        super(host);
         this.marks = marks;
-        this.checks = checks;
-        this.retention = new ShardRetention(host, log, replica, checks, background);
+        this.retention = new ShardRetention(host);
     }
 
     /**
@@ -97,7 +80,7 @@ final class ShardDeletions {
                 .isPresent()) {
             response.onComplete(Errors.KAFKA_STORAGE_ERROR, -1);
         } else {
-            checks.revisit(topicId, partition);
+            log.retentionChecks().revisit(topicId, partition);
             host.whenCommitted(log.nextLsn(), error -> response.onComplete(error, error == Errors.NONE ? target : -1));
         }
     }

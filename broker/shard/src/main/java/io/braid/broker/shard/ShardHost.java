@@ -10,10 +10,10 @@ import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.transaction.TransactionJoins;
+import io.braid.image.ClusterImage;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.config.FlushMode;
-import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LostEntries;
@@ -68,7 +68,12 @@ final class ShardHost {
             Executor moveReaders,
             ExpiryKeys expiryKeys,
             Supplier<KeyIndexPolicy> keyPolicy,
-            ErasureIndex erasures) {}
+            ErasureIndex erasures) {
+        /** Returns this broker's latest image, which is as new as any image that has validated an append. */
+        ClusterImage image() {
+            return moves.get().image();
+        }
+    }
 
     private final int shardId;
     private final SharedLog log;
@@ -114,32 +119,28 @@ final class ShardHost {
         this.rowReads = rowReads;
         this.context = context;
         this.notifier = new FetchNotifier(log);
-        SharedLogStore store = new SharedLogStore(log);
-        this.replica = new ShardReplica(shardId, context.config(), store, notifier);
-        this.reads = new ShardReads(shardId, log, replica, notifier, context.keyPolicy(), context.erasures());
-        this.followers = new ReplicaServing(shardId, log, replica, thread);
-        this.following = new ReplicaFollowing(this, log, replica, notifier, context.counters());
+        this.replica = new ShardReplica(shardId, context.config(), new SharedLogStore(log), notifier);
+        this.reads = new ShardReads(this, notifier);
+        this.followers = new ReplicaServing(this);
+        this.following = new ReplicaFollowing(this, notifier);
         this.openTransactions = context.transactionLimit().open();
         replica.limitTransactions(openTransactions);
-        this.transactions = new TransactionParticipant(this, store, replica, context.transactions());
-        FollowedDeletions followed = new FollowedDeletions(this, replica, context);
-        this.deletions =
-                new ShardDeletions(this, store, replica, followed, log.retentionChecks(), context.background());
-        this.sweep = new DeletedTopicSweep(
-                this, store, () -> context.moves().get().image(), context.background(), deletions);
-        this.closed = new ClosedTopics(this, store, replica);
-        this.copies = new CopiedPartitions(this, store, replica);
-        this.flush = new GroupFlush(this, log, context.config().flush(), context.flushThread());
-        this.moves = new ShardMoves(this, store, followed, flush, context);
+        this.transactions = new TransactionParticipant(this);
+        FollowedDeletions followed = new FollowedDeletions(this);
+        this.deletions = new ShardDeletions(this, followed);
+        this.sweep = new DeletedTopicSweep(this);
+        this.closed = new ClosedTopics(this);
+        this.copies = new CopiedPartitions(this);
+        this.flush = new GroupFlush(this);
+        this.moves = new ShardMoves(this, followed, flush);
         replica.useRules(moves, copies, new ErasedOffsets(context.erasures(), log, replica));
-        this.appends = new ShardAppends(this, followed, context.counters());
+        this.appends = new ShardAppends(this, followed);
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
                 context.config().brokerId(), log.lostEntries().isPresent());
-        this.inSync =
-                new InSyncChanges(shardId, replica, withdrawal, context.proposer(), this::submit, this::markDirty);
-        this.maintenance = new LogMaintenance(log, replica, context.background(), () -> submit(nowMs -> markDirty()));
-        this.archive = new ShardArchiving(this, log, replica);
+        this.inSync = new InSyncChanges(this, withdrawal);
+        this.maintenance = new LogMaintenance(this);
+        this.archive = new ShardArchiving(this);
         this.wakeups = new FollowerWakeups(context.config().brokerId());
         log.rowUsers(row -> !replica.holds(row) && !appends.pins(row));
     }
@@ -200,6 +201,10 @@ final class ShardHost {
         return log;
     }
 
+    Context context() {
+        return context;
+    }
+
     ShardReplica replica() {
         return replica;
     }
@@ -211,10 +216,6 @@ final class ShardHost {
 
     RowReads rowReads() {
         return rowReads;
-    }
-
-    LogFlusher flusher() {
-        return log.flusher();
     }
 
     /** Other threads may use the result only for {@link ShardAppends#onAppendDropped}. */

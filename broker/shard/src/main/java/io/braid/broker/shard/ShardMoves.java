@@ -8,8 +8,8 @@ import io.braid.broker.shard.replica.AppendRule;
 import io.braid.broker.shard.replica.CopyStaging;
 import io.braid.broker.shard.replica.PartitionCopy;
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.image.CopyKey;
+import io.braid.log.SharedLog;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.PartitionTable;
@@ -33,19 +33,15 @@ import org.apache.kafka.common.protocol.Errors;
  * Connects a shard to its {@link Mover}, and holds the appends and transaction markers that wait for a handover. An append
  * waits before it joins its transaction, so to everything else it looks like a delayed request. Owned by the shard thread.
  */
-public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
+public final class ShardMoves extends ShardComponent implements MoveHost, AppendStage, AppendRule {
     private static final long MAX_END_WAIT_MS = 1_000;
     /** Exceeds the longest backoff between two attempts of a backup. */
     private static final long YIELD_MS = 5_000;
 
     private record WaitingEnd(long producerId, LongConsumer retry, Consumer<Errors> giveUp, long untilMs) {}
 
-    private final ShardHost host;
-    private final ShardStore log;
-    private final TransactionParticipant transactions;
     private final FollowedDeletions marks;
     private final GroupFlush flush;
-    private final ShardHost.Context context;
     private final Mover mover;
 
     private final List<AppendTask> held = new ArrayList<>();
@@ -56,13 +52,10 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
     private boolean released;
     private long yieldUntilMs = Long.MIN_VALUE;
 
-    ShardMoves(ShardHost host, ShardStore log, FollowedDeletions marks, GroupFlush flush, ShardHost.Context context) {
-        this.host = host;
-        this.log = log;
-        this.transactions = host.transactions();
+    ShardMoves(ShardHost host, FollowedDeletions marks, GroupFlush flush) {
+        super(host);
         this.marks = marks;
         this.flush = flush;
-        this.context = context;
         this.mover = new Mover(this, context.moves().get());
     }
 
@@ -145,7 +138,7 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
     @Override
     public void rejectAll(Errors error) {
         heldPartitions.clear();
-        drain(held).forEach(task -> transactions.reject(task, error));
+        drain(held).forEach(task -> host.transactions().reject(task, error));
         drain(ends).forEach(end -> end.giveUp().accept(error));
     }
 
@@ -201,8 +194,7 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
     }
 
     private CopyKey key(int row) {
-        PartitionTable partitions = log.partitions();
-        return new CopyKey(new Uuid(partitions.topicIdMsb(row), partitions.topicIdLsb(row)), partitions.partition(row));
+        return new CopyKey(topicIdOf(row), log.partitions().partition(row));
     }
 
     @Override
@@ -226,7 +218,7 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
     }
 
     @Override
-    public ShardStore log() {
+    public SharedLog log() {
         return log;
     }
 
@@ -286,7 +278,7 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
 
     @Override
     public Optional<MoveRequest.Writer> writer(long producerId) {
-        return transactions
+        return host.transactions()
                 .membership(producerId)
                 .map(member -> new MoveRequest.Writer(member.transactionalId(), producerId, member.epoch()));
     }
@@ -296,8 +288,14 @@ public final class ShardMoves implements MoveHost, AppendStage, AppendRule {
         CompletableFuture<Void> done = new CompletableFuture<>();
         TransactionalWriter announced = new TransactionalWriter(
                 writer.transactionalId(), writer.producerId(), writer.producerEpoch(), true, true);
-        transactions.add(new AppendTask(
-                List.of(), false, Long.MAX_VALUE, Optional.of(announced), Optional.empty(), () -> done.complete(null)));
+        host.transactions()
+                .add(new AppendTask(
+                        List.of(),
+                        false,
+                        Long.MAX_VALUE,
+                        Optional.of(announced),
+                        Optional.empty(),
+                        () -> done.complete(null)));
         return done;
     }
 

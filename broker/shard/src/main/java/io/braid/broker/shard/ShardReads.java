@@ -3,9 +3,6 @@ package io.braid.broker.shard;
 import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.shard.replica.FetchInterest;
 import io.braid.broker.shard.replica.LogStarts;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.SharedLog;
-import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.keys.KeyIndexView;
 import io.braid.log.keys.KeySnapshot;
 import io.braid.log.read.EntryView;
@@ -25,7 +22,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -36,13 +32,8 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Owned by the shard thread or by a thread that runs in its place ({@link ShardThread#runHere}), so it must not
  * access the disk. All offsets are partition offsets.
  */
-final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
-    private final int shardId;
-    private final SharedLog log;
-    private final ShardReplica replica;
+final class ShardReads extends ShardComponent implements Shards.Snapshots, Shards.InterestRemoval {
     private final FetchNotifier notifier;
-    private final Supplier<KeyIndexPolicy> keyPolicy;
-    private final ErasureIndex erasures;
 
     /** Weakly referenced, so kept only while a reader uses it, because it may retain a copy of the partition table. */
     private WeakReference<LogStarts> starts = new WeakReference<>(null);
@@ -56,18 +47,8 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private int marksEpoch = -1;
     private long trailsTakenBelow;
 
-    ShardReads(
-            int shardId,
-            SharedLog log,
-            ShardReplica replica,
-            FetchNotifier notifier,
-            Supplier<KeyIndexPolicy> keyPolicy,
-            ErasureIndex erasures) {
-        this.keyPolicy = keyPolicy;
-        this.erasures = erasures;
-        this.shardId = shardId;
-        this.log = log;
-        this.replica = replica;
+    ShardReads(ShardHost host, FetchNotifier notifier) {
+        super(host);
         this.notifier = notifier;
     }
 
@@ -114,7 +95,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     private SharedLogSnapshot logFrom(long fromOffset) {
         EntryView entries = log.entries();
         return new SharedLogSnapshot(
-                shardId,
+                host.shardId(),
                 entries,
                 log.epochs().copy(),
                 log.transactions().isUnused(),
@@ -186,8 +167,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     @Override
     public boolean isCached(Uuid topicId, int storedAs) {
-        return log.partitions().cached(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), storedAs)
-                >= 0;
+        return cachedRow(topicId, storedAs) >= 0;
     }
 
     @Override
@@ -202,8 +182,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     @Override
     public Map<Long, Long> undecided(Uuid topicId, int storedAs) {
-        int row =
-                log.partitions().cached(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), storedAs);
+        int row = cachedRow(topicId, storedAs);
         return row < 0 ? Map.of() : log.transactions().undecidedIn(row, replica.highWatermark(row));
     }
 
@@ -226,12 +205,10 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     @Override
     public Optional<PartitionProducers> producers(Uuid topicId, int partition) {
-        long idMsb = topicId.getMostSignificantBits();
-        long idLsb = topicId.getLeastSignificantBits();
-        boolean mayExist = log.partitions().cached(idMsb, idLsb, partition) >= 0
-                || log.partitions().mayBeStored(idMsb, idLsb, partition);
+        boolean mayExist = isCached(topicId, partition) || mayBeStored(topicId, partition);
         return mayExist && (replica.leads() || replica.isFollower())
-                ? Optional.of(log.producersOf(idMsb, idLsb, partition))
+                ? Optional.of(
+                        log.producersOf(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition))
                 : Optional.empty();
     }
 
@@ -274,13 +251,11 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     private void lookUp(
             Uuid topicId, int partition, boolean anyCopy, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
-        long idMsb = topicId.getMostSignificantBits();
-        long idLsb = topicId.getLeastSignificantBits();
-        int row = log.partitions().cached(idMsb, idLsb, partition);
+        int row = cachedRow(topicId, partition);
         if (row >= 0) {
             receiver.accept(
                     !anyCopy && log.partitions().copy(row).movedAway() ? PartitionSnapshot.MOVED_AWAY : snapshot(row));
-        } else if (log.partitions().mayBeStored(idMsb, idLsb, partition)) {
+        } else if (mayBeStored(topicId, partition)) {
             cold.add(log, replica, topicId, partition, anyCopy, receiver);
         } else {
             receiver.accept(PartitionSnapshot.empty(replica.leaderEpoch(), replica.settled(), replica.leads()));
@@ -322,7 +297,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
 
     @Override
     public ErasureIndex erasures() {
-        return erasures;
+        return context.erasures();
     }
 
     @Override
@@ -331,7 +306,7 @@ final class ShardReads implements Shards.Snapshots, Shards.InterestRemoval {
     }
 
     KeySnapshot keys(boolean forMaintenance) {
-        return log.keys(keyPolicy.get(), replica.commitLsn(), forMaintenance);
+        return log.keys(context.keyPolicy().get(), replica.commitLsn(), forMaintenance);
     }
 
     private Errors readError(int clientLeaderEpoch, boolean fromFollower) {

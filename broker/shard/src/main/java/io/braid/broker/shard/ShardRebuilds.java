@@ -31,16 +31,15 @@ final class ShardRebuilds implements AutoCloseable {
     private final NodeRuntime runtime;
     private final OpenShards open;
     private final AssignedShards assigned;
-    private final StateCounters counters;
+
     private final CountDownLatch closed = new CountDownLatch(1);
     private final ExecutorService threads;
 
-    ShardRebuilds(NodeRuntime runtime, OpenShards open, AssignedShards assigned, StateCounters counters) {
+    ShardRebuilds(NodeRuntime runtime, OpenShards open, AssignedShards assigned) {
         this.threads = runtime.pool("braid-rebuild", Integer.MAX_VALUE, 1, new SynchronousQueue<>());
         this.runtime = runtime;
         this.open = open;
         this.assigned = assigned;
-        this.counters = counters;
     }
 
     /** Starts the rebuilds and the deletions of logs that are due. Called about once per second. */
@@ -56,7 +55,7 @@ final class ShardRebuilds implements AutoCloseable {
                     nextAfterDefectMs.put(host.shardId(), nowMs + DEFECT_INTERVAL_MS);
                 }
                 if (host.log().stateIsCorrupt()) {
-                    counters.rebuilds().increment();
+                    open.context().counters().rebuilds().increment();
                 }
                 threads.execute(() -> rebuild(host.shardId(), Optional.of(host)));
             }

@@ -8,6 +8,7 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.ReplicaLog;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
+import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.entry.EntryRun;
@@ -25,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Thread-safe; all work runs on the thread of its shard, or on the calling thread in its place.
  */
-public final class ShardReplication {
+public final class ShardReplication implements LeaderShards, FollowerShards, SnapshotTarget {
     private final LogDirectories directories;
     private final OpenShards shards;
     private final AssignedShards assigned;
@@ -46,6 +47,7 @@ public final class ShardReplication {
      * @param response called at most once, on the shard thread or by {@code reads}; takes ownership of the entries
      *     and must not block
      */
+    @Override
     public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
         Runnable unavailable = () -> response.accept(notLeader(fetch));
         if (!shards.submit(
@@ -73,11 +75,13 @@ public final class ShardReplication {
      *
      * @return false if the shard's queue is full or the shard is not on this broker
      */
+    @Override
     public boolean acknowledge(ReplicaFetch fetch) {
         return shards.submit(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs), () -> {});
     }
 
     /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */
+    @Override
     public void forget(int shardId, ReplicaInterest interest) {
         shards.submitControl(shardId, (host, nowMs) -> host.forget(interest));
     }
@@ -90,6 +94,7 @@ public final class ShardReplication {
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */
+    @Override
     public void position(int shardId, Consumer<FollowerPosition> position) {
         shards.call(
                 shardId,
@@ -105,6 +110,7 @@ public final class ShardReplication {
      * @param position receives the next fetch position, even if the response was dropped; called once, on the shard
      *     thread
      */
+    @Override
     public void apply(FetchResult response, Consumer<FollowerPosition> position) {
         if (!shards.submit(response.shardId(), (host, nowMs) -> host.apply(response, position, nowMs))) {
             response.entries().release();
@@ -113,6 +119,7 @@ public final class ShardReplication {
     }
 
     /** Like {@link #apply} for a small response, which the calling thread applies itself if the shard thread is idle. */
+    @Override
     public void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
         ShardHost host = shards.find(response.shardId());
         if (host == null || !host.thread().writeHere(nowMs -> host.tryApplyInline(response, position, nowMs))) {
@@ -121,26 +128,42 @@ public final class ShardReplication {
     }
 
     /**
-     * Passes the log to the source of a copy, on the shard thread. The metadata may name a leader that is offline, or that
-     * refuses to lead because it has lost entries. A follower must not replace its own log with that one.
-     *
-     * @param unavailable runs instead if this broker does not lead the shard
+     * The metadata may name a leader that is offline, or that refuses to lead because it has lost entries. A follower must not
+     * replace its own log with that one.
      */
-    public void withLeadersLog(int shardId, Consumer<SharedLog> source, Runnable unavailable) {
-        shards.call(shardId, unavailable, Runnable::run, (host, respond, nowMs) -> {
-            if (host.leaderEpoch() < 0) {
-                respond.accept(unavailable);
-            } else {
-                source.accept(host.log());
-                respond.accept(() -> {});
-            }
-        });
+    @Override
+    public CompletableFuture<LogSnapshot> snapshot(int shardId, boolean forMove) {
+        CompletableFuture<LogSnapshot> notLeader =
+                failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the shard");
+        return shards.query(
+                        shardId,
+                        Delivery.QUEUED,
+                        notLeader,
+                        host -> host.leaderEpoch() < 0 ? notLeader : snapshot(host.log(), forMove))
+                .thenCompose(result -> result);
+    }
+
+    private static CompletableFuture<LogSnapshot> snapshot(SharedLog log, boolean forMove) {
+        try {
+            Optional<LogSnapshot> snapshot = forMove ? log.snapshotForMove() : Optional.of(log.snapshot());
+            return snapshot.map(log.keyIndex()::addTo)
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(
+                            () -> failed(Errors.OFFSET_NOT_AVAILABLE, "the leader is verifying the shard's archive"));
+        } catch (RuntimeException e) {
+            return failed(Errors.KAFKA_STORAGE_ERROR, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static CompletableFuture<LogSnapshot> failed(Errors error, String message) {
+        return CompletableFuture.failedFuture(error.exception(message));
     }
 
     /**
      * Starts or resumes copying another replica's log. The shard's current log stays in use until
      * {@link #finishInstall}. Blocks.
      */
+    @Override
     public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException {
         return directories.install(shardId, manifest);
     }
@@ -153,6 +176,7 @@ public final class ShardReplication {
      * @param wanted returns false if the log may have received entries since the copy was requested
      * @throws IOException if the copy is outdated, or could not be installed or opened; the old log is used again if possible
      */
+    @Override
     public void finishInstall(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted)
             throws IOException {
         assigned.replaceLog(shardId, install, leaderEpoch, wanted);

@@ -1,11 +1,8 @@
 package io.braid.broker.shard;
 
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LogStartAdvance;
-import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.retention.RetentionScan;
 import io.braid.log.table.RowPrefetch;
@@ -14,7 +11,6 @@ import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -25,14 +21,8 @@ import org.slf4j.LoggerFactory;
  * appends the log start offsets as one document, and waits for their commit. Producers' appends run between these steps,
  * and memory does not grow with the number of partitions that expire. Owned by the shard thread.
  */
-final class ShardRetention {
+final class ShardRetention extends ShardComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRetention.class);
-
-    private final ShardHost host;
-    private final ShardStore log;
-    private final ShardReplica replica;
-    private final RetentionChecks checks;
-    private final Executor background;
 
     /** The running check, or null. */
     private Check check;
@@ -54,19 +44,15 @@ final class ShardRetention {
         }
     }
 
-    ShardRetention(ShardHost host, ShardStore log, ShardReplica replica, RetentionChecks checks, Executor background) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
-        this.checks = checks;
-        this.background = background;
+    ShardRetention(ShardHost host) {
+        super(host);
     }
 
     /** Starts a check, unless one is running. A leader first waits until it knows its high watermarks. */
     void start(RetentionPolicy policy, long nowMs) {
         int leaderEpoch = host.leaderEpoch();
         if (check == null && !host.offline() && (leaderEpoch < 0 || replica.settled())) {
-            check = new Check(checks.scan(leaderEpoch), policy, nowMs, leaderEpoch);
+            check = new Check(log.retentionChecks().scan(leaderEpoch), policy, nowMs, leaderEpoch);
             scanNext();
         }
     }
@@ -84,7 +70,7 @@ final class ShardRetention {
             finish(false);
         } else if (!paused) {
             Check running = check;
-            background.execute(() -> scan(running));
+            context.background().execute(() -> scan(running));
         }
     }
 
@@ -121,15 +107,12 @@ final class ShardRetention {
             finish(false);
             return;
         }
-        RowPrefetch rows = log.prefetch();
-        for (LogStartAdvance advance : slice.advances()) {
-            rows.add(advance.topicIdMsb(), advance.topicIdLsb(), advance.partition(), RowPrefetch.NO_PRODUCER);
-        }
+        RowPrefetch rows = prefetch(slice.advances());
         if (rows.isEmpty()) {
             append(slice, rows, packed, nowMs);
             return;
         }
-        background.execute(() -> {
+        context.background().execute(() -> {
             try {
                 rows.read();
             } finally {
@@ -178,7 +161,7 @@ final class ShardRetention {
             long limit = host.moves().isInTransit(row) ? 0 : replica.lastStableOffset(row);
             long offset = Math.min(one.newLogStart(), limit);
             if (offset < one.newLogStart()) {
-                checks.revisit(new Uuid(one.topicIdMsb(), one.topicIdLsb()), one.partition());
+                log.retentionChecks().revisit(new Uuid(one.topicIdMsb(), one.topicIdLsb()), one.partition());
             }
             if (offset > log.partitions().logStartOffset(row)) {
                 allowed.add(new LogStartAdvance(one.topicIdMsb(), one.topicIdLsb(), one.partition(), offset));

@@ -70,7 +70,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     private final NodeRuntime runtime;
     private final LogDirectories directories;
-    private final FollowNotifier following;
+
     private final OfflineShards offline;
     private final OpenShards open;
     private final AssignedShards assigned;
@@ -96,12 +96,12 @@ public final class Shards implements ShardAccess, AutoCloseable {
         this.remoteScans = new RemoteScans(runtime);
         this.directories = directories;
         int brokerId = replicaConfig.brokerId();
-        this.following = new FollowNotifier(brokerId, () -> services.following());
+
         this.offline = new OfflineShards(runtime, brokerId, proposer);
         this.open = new OpenShards(runtime, replicaConfig, directories, shardThreads, proposer, events, () -> services);
-        this.assigned = new AssignedShards(brokerId, directories, open, following, offline);
+        this.assigned = new AssignedShards(brokerId, directories, open, () -> services.following(), offline);
         this.replication = new ShardReplication(directories, open, assigned);
-        this.rebuilds = new ShardRebuilds(runtime, open, assigned, open.counters());
+        this.rebuilds = new ShardRebuilds(runtime, open, assigned);
         open.start();
     }
 
@@ -115,15 +115,15 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Returns the limit on open transactions, across all shards. */
     public OpenTransactionLimit transactionLimit() {
-        return open.transactionLimit();
+        return open.context().transactionLimit();
     }
 
     public ExpiryKeys expiryKeys() {
-        return open.expiryKeys();
+        return open.context().expiryKeys();
     }
 
     public StateCounters counters() {
-        return open.counters();
+        return open.context().counters();
     }
 
     /** Returns the replication interface. */
@@ -621,9 +621,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     /** The state of partitions. No method waits for the disk. */
     public interface Snapshots {
         /** Returns the LSN below which all records are in the object store, or -1 if the shard is not archived. */
-        default long archivedLsn() {
-            return -1;
-        }
+        long archivedLsn();
 
         /**
          * Passes the state of a partition, or an error, to a receiver. If the partition is not cached, that happens
@@ -643,9 +641,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
                 Consumer<PartitionSnapshot> receiver);
 
         /** Like {@code take} on the leader, but also for a copy that a move has left behind. Not for clients' reads. */
-        default void takeCopy(Uuid topicId, int storedAs, ColdPartitions cold, Consumer<PartitionSnapshot> receiver) {
-            take(topicId, storedAs, -1, false, null, cold, receiver);
-        }
+        void takeCopy(Uuid topicId, int storedAs, ColdPartitions cold, Consumer<PartitionSnapshot> receiver);
 
         /**
          * Returns the leader's state of the shard's entire log. A non-null {@code interest} stays registered for all
@@ -670,14 +666,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
         Optional<CommittedLog> committedLog(long fromOffset, FetchInterest interest);
 
         /** Returns the shard's key index as of the current commit LSN. Cheap. */
-        default KeyIndexView keyIndex() {
-            throw new UnsupportedOperationException("the shard has no key index");
-        }
+        KeyIndexView keyIndex();
 
         /** Returns the erasures whose records reads by key must hide. Any thread may use the result. */
-        default ErasureIndex erasures() {
-            return new ErasureIndex();
-        }
+        ErasureIndex erasures();
 
         /** Returns the state of many partitions. Requires that {@link #committedLog} is present. */
         RangeSnapshot range(TopicRanges selected);
@@ -686,27 +678,19 @@ public final class Shards implements ShardAccess, AutoCloseable {
         void watchTopic(Uuid topicId, FetchInterest interest);
 
         /** Returns false if a partition is not cached, which implies that it has no open transaction. */
-        default boolean isCached(Uuid topicId, int storedAs) {
-            return true;
-        }
+        boolean isCached(Uuid topicId, int storedAs);
 
         /** Returns whether this broker leads the shard, and knows everything that earlier leaders committed. */
-        default boolean isSettledLeader() {
-            return committedLog(Long.MAX_VALUE, null).isPresent();
-        }
+        boolean isSettledLeader();
 
         /**
          * Returns whether every batch that the leader accepted under an earlier key placement is committed. The caller
          * must have found the placement in this broker's metadata.
          */
-        default boolean hasCommittedBefore(Uuid topicId, KeyPlacement placement) {
-            return true;
-        }
+        boolean hasCommittedBefore(Uuid topicId, KeyPlacement placement);
 
         /** Returns the first offset of each transaction that holds back a partition's last stable offset, by producer id. */
-        default Map<Long, Long> undecided(Uuid topicId, int storedAs) {
-            return Map.of();
-        }
+        Map<Long, Long> undecided(Uuid topicId, int storedAs);
 
         /** Returns all partitions of the shard that an open transaction blocks. */
         List<HeldPartition> held();
@@ -728,7 +712,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
     }
 
     private static void reject(AppendTask task, Errors error, String message) {
-        task.appends().forEach(a -> a.fail(error, message));
+        task.fail(error, message);
         task.onDone().run();
     }
 }

@@ -8,7 +8,6 @@ import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochTable;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
-import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TableSnapshot;
 import io.braid.log.table.TransactionTable;
 import java.io.IOException;
@@ -16,13 +15,7 @@ import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 
 /** Implements the replica core's store on a real shared log. Owned by the shard thread. */
-final class SharedLogStore implements ShardStore {
-    private final SharedLog log;
-
-    SharedLogStore(SharedLog log) {
-        this.log = log;
-    }
-
+record SharedLogStore(SharedLog log) implements ShardStore {
     @Override
     public PartitionTable partitions() {
         return log.partitions();
@@ -46,21 +39,6 @@ final class SharedLogStore implements ShardStore {
     @Override
     public TableSnapshot tableSnapshot() {
         return log.tableSnapshot();
-    }
-
-    @Override
-    public RowPrefetch prefetch() {
-        return log.prefetch();
-    }
-
-    @Override
-    public boolean isFlushBehind() {
-        return log.isFlushBehind();
-    }
-
-    @Override
-    public boolean usesNewestFormat() throws IOException {
-        return log.usesNewestFormat();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package io.braid.broker.replication;
+package io.braid.broker.shard;
 
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
@@ -8,8 +8,9 @@ import java.util.function.BooleanSupplier;
 /** The destination of a shard snapshot. Its methods block and are called on the copier thread. */
 public interface SnapshotTarget {
     /** Starts a copy, or resumes an interrupted one. */
-    SnapshotInstall begin(int shardId, SnapshotManifest manifest) throws IOException;
+    SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException;
 
     /** Replaces the shard's log with the completed copy and reopens it. Throws if the copy is of another epoch, or no longer wanted. */
-    void finish(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) throws IOException;
+    void finishInstall(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted)
+            throws IOException;
 }

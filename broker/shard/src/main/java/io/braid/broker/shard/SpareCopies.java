@@ -30,17 +30,14 @@ final class SpareCopies {
             }
         }
         Map<Copy, Long> sizes = new ConcurrentHashMap<>();
-        CompletableFuture<Void> captured = new CompletableFuture<>();
-        reads.start(
+        CompletableFuture<Void> captured = reads.capture(
                 shards,
-                false,
                 (snapshots, copy, cold) ->
                         snapshots.takeCopy(copy.topicId(), copy.location().storedAs(), cold, now -> {
                             if (now.view().orElse(null) instanceof PartitionView view) {
                                 sizes.put(copy, view.sizeBytes());
                             }
-                        }),
-                () -> captured.complete(null));
+                        }));
         return captured.thenRunAsync(reads::loadCold, background).thenApply(done -> sizes);
     }
 }

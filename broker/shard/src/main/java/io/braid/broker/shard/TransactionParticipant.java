@@ -1,12 +1,9 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.PartitionAppend;
-import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
-import io.braid.broker.transaction.TransactionJoins;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TransactionTable;
@@ -35,25 +32,13 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Owned by the shard thread; the coordinator responds on other threads.
  */
-final class TransactionParticipant implements AppendStage, ProducerJoins.Outcome {
-    private final ShardHost host;
-    private final ShardStore log;
-    private final ShardReplica replica;
-    private final TransactionJoins coordinator;
+final class TransactionParticipant extends ShardComponent implements AppendStage, ProducerJoins.Outcome {
     private final ProducerJoins joins;
     /** By producer id, the topics with transaction markers that are not yet known to be on enough replicas. */
     private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
 
-    /**
-     * Creates the participant.
-     *
-     * @param log the replica's log
-     */
-    TransactionParticipant(ShardHost host, ShardStore log, ShardReplica replica, TransactionJoins coordinator) {
-        this.host = host;
-        this.log = log;
-        this.replica = replica;
-        this.coordinator = coordinator;
+    TransactionParticipant(ShardHost host) {
+        super(host);
         this.joins = new ProducerJoins(host.shardId(), this::sendJoin, this);
     }
 
@@ -72,8 +57,9 @@ final class TransactionParticipant implements AppendStage, ProducerJoins.Outcome
     }
 
     private void sendJoin(Join join) {
-        var unused =
-                coordinator.join(join).thenAccept(response -> host.submit(nowMs -> joins.onJoined(join, response)));
+        var unused = context.transactions()
+                .join(join)
+                .thenAccept(response -> host.submit(nowMs -> joins.onJoined(join, response)));
     }
 
     @Override
@@ -282,10 +268,8 @@ final class TransactionParticipant implements AppendStage, ProducerJoins.Outcome
         }
         List<OpenPartition> open = new ArrayList<>();
         log.transactions().forEachOf(producerId, row -> {
-            Uuid topic =
-                    new Uuid(log.partitions().topicIdMsb(row), log.partitions().topicIdLsb(row));
             if (!isCopied(row, producerId)) {
-                open.add(new OpenPartition(topic, log.partitions().partition(row)));
+                open.add(new OpenPartition(topicIdOf(row), log.partitions().partition(row)));
             }
         });
         return Optional.of(open);

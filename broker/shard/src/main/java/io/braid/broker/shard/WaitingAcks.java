@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Responses that wait until the log is committed or durable up to an LSN. Owned by the shard thread. */
@@ -10,33 +11,23 @@ final class WaitingAcks {
     private long earliestDeadlineMs = Long.MAX_VALUE;
     private int continuations; // The acks that are not responses.
 
-    /** A pending response. */
-    interface Ack {
-        /** Called when the LSN is reached. */
-        void reached();
-
-        void failed(Errors error);
-
-        /** See {@link AppendTask.Response}. */
-        default boolean isResponse() {
-            return false;
-        }
-    }
-
-    private record Waiting(long lsn, long deadlineMs, Ack ack) {}
+    private record Waiting(long lsn, long deadlineMs, boolean isResponse, Consumer<Errors> ack) {}
 
     /**
-     * Adds a response. Responses complete in insertion order, so one with a lower LSN than its predecessor is delayed.
+     * Adds an acknowledgement. They complete in insertion order, so one with a lower LSN than its predecessor is delayed.
+     *
+     * @param isResponse see {@link AppendTask.Response}
+     * @param ack receives NONE when the LSN is reached
      */
-    void add(long lsn, long deadlineMs, Ack ack) {
-        waiting.add(new Waiting(lsn, deadlineMs, ack));
-        continuations += ack.isResponse() ? 0 : 1;
+    void add(long lsn, long deadlineMs, boolean isResponse, Consumer<Errors> ack) {
+        waiting.add(new Waiting(lsn, deadlineMs, isResponse, ack));
+        continuations += isResponse ? 0 : 1;
         earliestDeadlineMs = Math.min(earliestDeadlineMs, deadlineMs);
     }
 
     void reached(long lsn) {
         while (!waiting.isEmpty() && waiting.peek().lsn() <= lsn) {
-            removed(waiting.poll()).reached();
+            complete(waiting.poll(), Errors.NONE);
         }
     }
 
@@ -58,7 +49,7 @@ final class WaitingAcks {
             Waiting one = all.next();
             if (one.deadlineMs() <= nowMs) {
                 all.remove();
-                removed(one).failed(error);
+                complete(one, error);
             } else {
                 earliestDeadlineMs = Math.min(earliestDeadlineMs, one.deadlineMs());
             }
@@ -68,7 +59,7 @@ final class WaitingAcks {
     void fail(Errors error) {
         Waiting one;
         while ((one = waiting.poll()) != null) {
-            removed(one).failed(error);
+            complete(one, error);
         }
         earliestDeadlineMs = Long.MAX_VALUE;
     }
@@ -77,8 +68,8 @@ final class WaitingAcks {
         return continuations == 0;
     }
 
-    private Ack removed(Waiting one) {
-        continuations -= one.ack().isResponse() ? 0 : 1;
-        return one.ack();
+    private void complete(Waiting one, Errors error) {
+        continuations -= one.isResponse() ? 0 : 1;
+        one.ack().accept(error);
     }
 }

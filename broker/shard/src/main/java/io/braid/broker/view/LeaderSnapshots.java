@@ -110,16 +110,13 @@ public record LeaderSnapshots(Shards shards, Supplier<ClusterImage> image) {
          * @param readers reads the state of partitions that are not cached
          */
         public CompletableFuture<Void> forEachSettled(Executor readers, ObjIntConsumer<PartitionSnapshot> receiver) {
-            CompletableFuture<Void> captured = new CompletableFuture<>();
-            reads.start(
+            CompletableFuture<Void> captured = reads.capture(
                     leader.shards,
-                    false,
                     (shard, one, cold) -> leader.take(shard, one.topic, one, -1, cold, snapshot -> {
                         if (snapshot.error() == Errors.NONE && snapshot.settled()) {
                             receiver.accept(snapshot, one.index);
                         }
-                    }),
-                    () -> captured.complete(null));
+                    }));
             return captured.thenRunAsync(reads::loadCold, readers);
         }
     }

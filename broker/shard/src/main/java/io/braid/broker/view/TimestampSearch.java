@@ -18,6 +18,9 @@ final class TimestampSearch {
 
     private static final int PIECE_BYTES = 64 << 20;
 
+    private final ViewReader reader;
+    private final SharedLogSnapshot whole;
+    private final ViewTopics topics;
     private final long wantedMs;
     private final BufferSupplier buffers = BufferSupplier.create();
     private Optional<OffsetAndTimestamp> found = Optional.empty();
@@ -26,58 +29,45 @@ final class TimestampSearch {
     private long minimumMs;
 
     /** Creates a search for the first record whose timestamp is at least {@code wantedMs}. */
-    TimestampSearch(long wantedMs) {
+    TimestampSearch(ViewReader reader, SharedLogSnapshot whole, long wantedMs) {
+        this.reader = reader;
+        this.whole = whole;
+        this.topics = reader.topics(whole);
         this.wantedMs = wantedMs;
         this.minimumMs = wantedMs;
     }
 
-    void run(ViewReader reader, SharedLogSnapshot whole, long endOffset) throws IOException {
-        ViewTopics topics = reader.topics(whole);
+    Optional<OffsetAndTimestamp> run(long endOffset) throws IOException {
         if (wantedMs != MAX_TIMESTAMP) {
             long offset = whole.entries()
                     .find(reader.log(), wantedMs, endOffset, topics)
                     .map(OffsetAndTimestamp::offset)
                     .orElse(endOffset);
-            read(reader, whole, topics, offset, endOffset);
-            return;
+            read(offset, endOffset);
+            return found;
         }
         // The newest segments usually have the largest timestamps, so the indexes rule out the older ones.
         Optional<SegmentSpan> span = whole.entries().spanBefore(endOffset);
         for (; span.isPresent(); span = whole.entries().spanBefore(span.get().fromOffset())) {
             minimumMs = found.map(OffsetAndTimestamp::timestampMs).orElse(Long.MIN_VALUE); // an older record wins a tie
             if (span.get().reaches(minimumMs, topics)) {
-                read(
-                        reader,
-                        whole,
-                        topics,
-                        span.get().fromOffset(),
-                        Math.min(endOffset, span.get().endOffset()));
+                read(span.get().fromOffset(), Math.min(endOffset, span.get().endOffset()));
             }
         }
+        return found;
     }
 
-    private void read(ViewReader reader, SharedLogSnapshot whole, ViewTopics topics, long fromOffset, long endOffset)
-            throws IOException {
+    private void read(long fromOffset, long endOffset) throws IOException {
         try (LogStarts.Reader starts = whole.starts().reader()) {
             long offset = fromOffset;
             while (offset < endOffset && (wantedMs == MAX_TIMESTAMP || found.isEmpty())) {
                 offset = whole.entries()
-                        .read(
-                                reader.log(),
-                                offset,
-                                endOffset,
-                                PIECE_BYTES,
-                                topics,
-                                batch -> take(whole, batch, starts));
+                        .read(reader.log(), offset, endOffset, PIECE_BYTES, topics, batch -> take(batch, starts));
             }
         }
     }
 
-    Optional<OffsetAndTimestamp> found() {
-        return found;
-    }
-
-    private boolean take(SharedLogSnapshot whole, OrderedBatch next, LogStarts.Reader starts) throws IOException {
+    private boolean take(OrderedBatch next, LogStarts.Reader starts) throws IOException {
         long youngest = BatchHeader.maxTimestamp(next.bytes(), next.at());
         if (BatchHeader.isControl(next.bytes(), next.at()) || youngest < minimumMs) {
             return true;

@@ -8,8 +8,6 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.Uuid;
 
 /** Gives a queue random access to a view's records in one snapshot of a shard. Used by one thread; every read blocks. */
 public final class ViewBatches {
@@ -53,20 +51,11 @@ public final class ViewBatches {
         ViewTransactions transactions = reader.transactions(sharedLog);
         try (LogStarts.Reader starts = sharedLog.starts().reader()) {
             return sharedLog.read(reader.log(), fromOffset, endOffset, maxBytes, topics, next -> {
-                ByteBuffer stored = next.bytes();
-                if (BatchHeader.isControl(stored, next.at())
+                if (BatchHeader.isControl(next.bytes(), next.at())
                         || !topics.contains(next.topicIdMsb(), next.topicIdLsb())) {
                     return true;
                 }
-                ViewTransactions.Outcome outcome =
-                        transactions == null || !BatchHeader.isTransactional(stored, next.at())
-                                ? ViewTransactions.Outcome.COMMITTED
-                                : transactions.of(
-                                        new Uuid(next.topicIdMsb(), next.topicIdLsb()),
-                                        next.partition(),
-                                        stored,
-                                        next.at(),
-                                        topics.expected());
+                ViewTransactions.Outcome outcome = transactions.of(next, topics);
                 return switch (outcome) {
                     case ABORTED, DELETED -> true;
                     case COMMITTED, OPEN ->
@@ -91,8 +80,9 @@ public final class ViewBatches {
         try (BatchPacker packer = new BatchPacker(alloc, maxBytes, EXPECTED_RESPONSE_BYTES);
                 LogStarts.Reader starts = sharedLog.starts().reader()) {
             long offset = selection.ceiling(0);
+            ViewTransactions none = reader.transactions(sharedLog, false);
             ViewPass pass =
-                    new ViewPass(sharedLog, packer, topics, starts, offset, null, reader.isAsStored(), selection);
+                    new ViewPass(sharedLog, packer, topics, starts, offset, none, reader.isAsStored(), selection);
             LogOrderReader.Sink selected = next -> {
                 long distance = selection.ceiling(next.offset()) - (next.endOffset() - 1);
                 return distance > 0 ? distance < SEEK_OFFSETS : pass.take(next);

@@ -9,7 +9,6 @@ import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.util.NavigableMap;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 
 /** Counts a view's records in a shard, and moves offsets by a number of records. Used by one thread for one request; blocks. */
 final class ViewCounts implements AutoCloseable {
@@ -31,11 +30,6 @@ final class ViewCounts implements AutoCloseable {
     /** The number of records that the current operation has counted or passed. */
     private long records;
 
-    /**
-     * Creates a counter.
-     *
-     * @param transactions null to include the records of aborted and open transactions
-     */
     ViewCounts(
             SharedLogSnapshot sharedLog,
             ViewMark mark,
@@ -160,16 +154,7 @@ final class ViewCounts implements AutoCloseable {
         long logStart = starts.of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
         long firstKept = batch.offset() + logStart - BatchHeader.baseOffset(batch.bytes(), batch.at());
         long count = to - Math.max(from, firstKept);
-        return count > 0 && isCommitted(batch) ? count : 0;
-    }
-
-    private boolean isCommitted(OrderedBatch batch) throws IOException {
-        if (transactions == null || !BatchHeader.isTransactional(batch.bytes(), batch.at())) {
-            return true;
-        }
-        Uuid topic = new Uuid(batch.topicIdMsb(), batch.topicIdLsb());
-        return transactions.of(topic, batch.partition(), batch.bytes(), batch.at(), topics.expected())
-                == ViewTransactions.Outcome.COMMITTED;
+        return count > 0 && transactions.of(batch, topics) == ViewTransactions.Outcome.COMMITTED ? count : 0;
     }
 
     @Override

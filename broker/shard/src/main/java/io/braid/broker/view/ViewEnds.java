@@ -18,20 +18,8 @@ import java.util.function.Supplier;
  *
  * <p>Used by one thread for one request; blocks.
  */
-final class ViewEnds {
+record ViewEnds(SharedLogSnapshot sharedLog, ViewMark mark, Supplier<ViewTopics> topics, long budgetBytes) {
     private static final long NONE = -1;
-
-    private final SharedLogSnapshot sharedLog;
-    private final ViewMark mark;
-    private final Supplier<ViewTopics> topics;
-    private final long budgetBytes;
-
-    ViewEnds(SharedLogSnapshot sharedLog, ViewMark mark, Supplier<ViewTopics> topics, long budgetBytes) {
-        this.sharedLog = sharedLog;
-        this.mark = mark;
-        this.topics = topics;
-        this.budgetBytes = budgetBytes;
-    }
 
     /** Returns the view's high watermark, given the shard's. */
     long highWatermark(long committedOffset) throws IOException {

@@ -9,7 +9,6 @@ import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Copies a view's batches, in log order, into one response. Used by one thread. */
@@ -52,7 +51,7 @@ final class ViewPass implements LogOrderReader.Sink {
      *
      * @param starts the log start offsets, below which records are deleted
      * @param fromOffset the offset of the first requested record
-     * @param transactions null if all transactions in the log are committed, or if their outcome does not matter
+     *
      */
     ViewPass(
             SharedLogSnapshot sharedLog,
@@ -104,20 +103,13 @@ final class ViewPass implements LogOrderReader.Sink {
         if (BatchHeader.lastOffset(stored, at) < logStart) {
             return true;
         }
-        if (transactions != null && BatchHeader.isTransactional(stored, at)) {
-            Uuid topic = new Uuid(next.topicIdMsb(), next.topicIdLsb());
-            switch (transactions.of(topic, next.partition(), stored, at, topics.expected())) {
-                case OPEN -> {
-                    held = true;
-                    return stop(next.offset());
-                }
-                case ABORTED, DELETED -> {
-                    return true;
-                }
-                case COMMITTED -> {
-                    // Copied like any other batch.
-                }
-            }
+        ViewTransactions.Outcome outcome = transactions.of(next, topics);
+        if (outcome == ViewTransactions.Outcome.OPEN) {
+            held = true;
+            return stop(next.offset());
+        }
+        if (outcome != ViewTransactions.Outcome.COMMITTED) {
+            return true;
         }
         firstFound = firstFound < 0 ? next.offset() : firstFound;
         leaderEpoch = sharedLog.epochOf(next);

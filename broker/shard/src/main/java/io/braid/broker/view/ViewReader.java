@@ -286,7 +286,11 @@ public final class ViewReader {
     }
 
     ViewTransactions transactions(SharedLogSnapshot sharedLog) {
-        return !committed || sharedLog.decided() ? null : new ViewTransactions(shards, sharedLog);
+        return transactions(sharedLog, committed);
+    }
+
+    ViewTransactions transactions(SharedLogSnapshot sharedLog, boolean committedOnly) {
+        return new ViewTransactions(shards, sharedLog, committedOnly);
     }
 
     /** Returns the view's last stable offset, given the shard's high watermark. */
@@ -295,7 +299,7 @@ public final class ViewReader {
         long end = highWatermark(sharedLog, committedOffset);
         long firstHeld = sharedLog.decided()
                 ? end
-                : new ViewTransactions(shards, sharedLog).firstHeld(topics(sharedLog), sharedLog.offsets(), end);
+                : transactions(sharedLog, true).firstHeld(topics(sharedLog), sharedLog.offsets(), end);
         return firstHeld < end ? ends.stableBefore(firstHeld) : ends.stableUpTo(end);
     }
 
@@ -309,8 +313,7 @@ public final class ViewReader {
      * @param committedOnly whether to exclude the records of aborted and open transactions
      */
     ViewCounts counts(SharedLogSnapshot sharedLog, boolean committedOnly) {
-        ViewTransactions transactions =
-                committedOnly && !sharedLog.decided() ? new ViewTransactions(shards, sharedLog) : null;
+        ViewTransactions transactions = transactions(sharedLog, committedOnly);
         return new ViewCounts(sharedLog, mark(sharedLog), topics(sharedLog), transactions, ViewScan.BUDGET_BYTES);
     }
 

@@ -10,6 +10,7 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
+import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,25 +54,33 @@ final class ViewTransactions {
     private final ShardAccess shards;
     private final int shardId;
     private final EntryView entries;
+    private final boolean filters;
     private final Map<Partition, PartitionSnapshot> known = new HashMap<>();
 
-    ViewTransactions(ShardAccess shards, SharedLogSnapshot sharedLog) {
+    /** @param committed whether the reader uses read_committed. Otherwise every batch counts as committed */
+    ViewTransactions(ShardAccess shards, SharedLogSnapshot sharedLog, boolean committed) {
         this.shards = shards;
         this.shardId = sharedLog.shardId();
         this.entries = sharedLog.entries();
+        this.filters = committed && !sharedLog.decided();
     }
 
     /**
-     * Returns the outcome for the transactional batch at an index of a buffer.
+     * Returns the outcome for a batch.
      *
-     * @param expected the upcoming batches, whose partitions are queried in the same call to the shard
+     * @param topics knows the upcoming batches, whose partitions are queried in the same call to the shard
      * @throws SegmentDeletedException if the shard cannot respond; retry later
      */
-    Outcome of(Uuid topic, int partition, ByteBuffer batch, int at, ExpectedBatches expected) throws IOException {
-        Partition key = new Partition(topic, partition);
+    Outcome of(OrderedBatch next, ViewTopics topics) throws IOException {
+        ByteBuffer batch = next.bytes();
+        int at = next.at();
+        if (!filters || !BatchHeader.isTransactional(batch, at)) {
+            return Outcome.COMMITTED;
+        }
+        Partition key = new Partition(new Uuid(next.topicIdMsb(), next.topicIdLsb()), next.partition());
         PartitionSnapshot snapshot = known.get(key);
         if (snapshot == null) {
-            load(key, expected);
+            load(key, topics.expected());
             snapshot = known.get(key);
         }
         // This snapshot is newer than the reader's, and lists aborted transactions only from its own log start offset

@@ -117,16 +117,12 @@ public final class ViewedLog implements ReadableRecords {
 
     @Override
     public Optional<OffsetAndTimestamp> offsetForTimestamp(long timestampMs, long endOffset) throws IOException {
-        TimestampSearch search = new TimestampSearch(timestampMs);
-        search.run(reader, sharedLog, endOffset);
-        return search.found();
+        return new TimestampSearch(reader, sharedLog, timestampMs).run(endOffset);
     }
 
     @Override
     public Optional<OffsetAndTimestamp> maxTimestamp(long endOffset) throws IOException {
-        TimestampSearch search = new TimestampSearch(TimestampSearch.MAX_TIMESTAMP);
-        search.run(reader, sharedLog, endOffset);
-        return search.found();
+        return offsetForTimestamp(TimestampSearch.MAX_TIMESTAMP, endOffset);
     }
 
     @Override

@@ -1,9 +1,12 @@
 package io.braid.broker.replication;
 
+import io.braid.broker.shard.FollowerShards;
+import io.braid.broker.shard.LeaderShards;
 import io.braid.broker.shard.ReplicaInterest;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
+import io.braid.log.copy.LogSnapshot;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochEndLsn;
 import io.braid.protocol.records.FetchedRecords;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -248,5 +252,15 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
+    }
+
+    @Override
+    public void applyInline(FetchResult response, Consumer<FollowerPosition> position) {
+        apply(response, position);
+    }
+
+    @Override
+    public CompletableFuture<LogSnapshot> snapshot(int shardId, boolean forMove) {
+        return new CompletableFuture<>();
     }
 }

@@ -8,6 +8,7 @@ import io.braid.broker.config.CopyLimits;
 import io.braid.broker.peer.HighWatermarksRequest.Partition;
 import io.braid.broker.peer.PartitionEnd;
 import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.SnapshotTarget;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.protocol.Api;
@@ -68,7 +69,6 @@ class ReplicationLinkTest {
                 NodeRuntime.SYSTEM,
                 LEADER,
                 leader,
-                (shard, forMove, found) -> {},
                 (broker, partitions) -> CompletableFuture.completedFuture(partitions.stream()
                         .map(of -> new PartitionEnd(100L + of.partition(), of.committed()))
                         .toList()),
@@ -416,12 +416,12 @@ class ReplicationLinkTest {
     /** Fails the test if a snapshot is copied. */
     private static final class NoCopies implements SnapshotTarget {
         @Override
-        public SnapshotInstall begin(int shardId, SnapshotManifest manifest) {
+        public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) {
             throw new AssertionError();
         }
 
         @Override
-        public void finish(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) {
+        public void finishInstall(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) {
             throw new AssertionError();
         }
     }

@@ -8,6 +8,7 @@ import io.braid.broker.peer.ReplicaSnapshotChunkRequest;
 import io.braid.broker.peer.ReplicaSnapshotChunkResponse;
 import io.braid.broker.peer.ReplicaSnapshotResponse;
 import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.SnapshotTarget;
 import io.braid.image.Endpoint;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
@@ -77,12 +78,12 @@ class SnapshotCopierTest {
 
     private static final class FullDisk implements SnapshotTarget {
         @Override
-        public SnapshotInstall begin(int shardId, SnapshotManifest manifest) throws IOException {
+        public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException {
             throw new IOException("the disk is full");
         }
 
         @Override
-        public void finish(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) {
+        public void finishInstall(int shardId, SnapshotInstall install, int leaderEpoch, BooleanSupplier wanted) {
             throw new AssertionError();
         }
     }

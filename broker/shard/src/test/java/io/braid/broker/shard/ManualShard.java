@@ -163,7 +163,7 @@ final class ManualShard implements AutoCloseable {
 
     /** Does the work of the flush thread. */
     void fsync() throws IOException {
-        host.flushed(host.flusher().flush());
+        host.flushed(host.log().flusher().flush());
         settle();
     }
 

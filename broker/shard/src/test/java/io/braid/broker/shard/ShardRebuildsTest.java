@@ -14,9 +14,11 @@ import io.braid.protocol.invariant.Invariants;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,10 +173,15 @@ class ShardRebuildsTest {
     }
 
     private boolean offersItsLog(Shards broker) throws Exception {
-        CompletableFuture<Boolean> offered = new CompletableFuture<>();
-        broker.replication()
-                .withLeadersLog(brokers.shard, log -> offered.complete(true), () -> offered.complete(false));
-        return offered.get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS);
+        try {
+            broker.replication()
+                    .snapshot(brokers.shard, false)
+                    .get(TwoBrokers.TIMEOUT_S, TimeUnit.SECONDS)
+                    .close();
+            return true;
+        } catch (ExecutionException e) {
+            return !(e.getCause() instanceof NotLeaderOrFollowerException);
+        }
     }
 
     @Test

@@ -179,7 +179,7 @@ class MovedPartitionViewTest {
         TopicImage view = new TopicImage(new Uuid(3, 3), "view", 1, false, PLACEMENT, Configs.of(all));
         return new ViewReader(
                         NodeRuntime.SYSTEM,
-                        (shardId, read, onDone) -> onDone.run(),
+                        null, // The log has no transactions, so the reader needs no shard.
                         () -> image,
                         names,
                         new ViewImage(view),

@@ -179,6 +179,6 @@ class ViewScanTest {
     }
 
     private ViewCounts counts(ViewMark mark, long budgetBytes) {
-        return new ViewCounts(whole, mark, topics(), null, budgetBytes);
+        return new ViewCounts(whole, mark, topics(), new ViewTransactions(null, whole, false), budgetBytes);
     }
 }

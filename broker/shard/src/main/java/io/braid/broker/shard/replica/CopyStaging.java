@@ -47,8 +47,8 @@ public final class CopyStaging {
     private long records;
     private long nowMs;
 
-    public CopyStaging(ShardStore store, ShardReplica leader) {
-        this.store = store;
+    public CopyStaging(ShardReplica leader) {
+        this.store = leader.store();
         this.commit = leader.commitState();
         this.leader = leader;
     }
@@ -70,9 +70,9 @@ public final class CopyStaging {
     }
 
     /** Returns whether a copied transaction is open in a partition. */
-    public static boolean hasOpenTransactions(ShardStore store, int row) {
-        long copiedEnd = store.partitions().copiedEnd(row);
-        return copiedEnd > 0 && store.transactions().firstOpen(row, copiedEnd) < copiedEnd;
+    public static boolean hasOpenTransactions(ShardReplica replica, int row) {
+        long copiedEnd = replica.store().partitions().copiedEnd(row);
+        return copiedEnd > 0 && replica.store().transactions().firstOpen(row, copiedEnd) < copiedEnd;
     }
 
     /** Appends an abort marker for each copied transaction that is open in a partition. The markers are not copies. */

@@ -10,15 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Computes the response to a follower's fetch: whether its log matches this one, where it diverges, or why the fetch is
  * rejected. Has no side effects. Owned by the shard thread.
  */
-final class FetchResponder {
-    private final int shardId;
-    private final ShardStore store;
-
-    FetchResponder(int shardId, ShardStore store) {
-        this.shardId = shardId;
-        this.store = store;
-    }
-
+record FetchResponder(int shardId, ShardStore store) {
     /**
      * Returns whether the fetch is valid and the follower's position matches this log.
      *

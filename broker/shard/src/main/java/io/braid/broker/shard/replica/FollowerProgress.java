@@ -2,7 +2,7 @@ package io.braid.broker.shard.replica;
 
 /** The progress of one follower incarnation (broker epoch) in the current leader epoch. Owned by the shard thread. */
 final class FollowerProgress {
-    private final int brokerId;
+
     private final long brokerEpoch;
 
     private boolean matched;
@@ -17,14 +17,10 @@ final class FollowerProgress {
      *
      * @param sinceMs the start of the period in which the follower must catch up
      */
-    FollowerProgress(int brokerId, long brokerEpoch, long sinceMs) {
-        this.brokerId = brokerId;
+    FollowerProgress(long brokerEpoch, long sinceMs) {
+
         this.brokerEpoch = brokerEpoch;
         this.lastCaughtUpMs = sinceMs;
-    }
-
-    int brokerId() {
-        return brokerId;
     }
 
     long brokerEpoch() {

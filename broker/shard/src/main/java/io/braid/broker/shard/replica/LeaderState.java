@@ -71,7 +71,7 @@ final class LeaderState {
         if (newer.version() > inSync.version()) {
             for (int member : inSync.union()) {
                 if (!newer.inSync().contains(member)) {
-                    followers.computeIfPresent(member, (id, old) -> new FollowerProgress(id, old.brokerEpoch(), nowMs));
+                    followers.computeIfPresent(member, (id, old) -> new FollowerProgress(old.brokerEpoch(), nowMs));
                 }
             }
         }
@@ -91,8 +91,7 @@ final class LeaderState {
             FollowerProgress known = followers.get(replica.brokerId());
             if (replica.brokerId() != config.brokerId()
                     && (known == null || known.brokerEpoch() < replica.brokerEpoch())) {
-                followers.put(
-                        replica.brokerId(), new FollowerProgress(replica.brokerId(), replica.brokerEpoch(), nowMs));
+                followers.put(replica.brokerId(), new FollowerProgress(replica.brokerEpoch(), nowMs));
             }
         }
     }
@@ -143,7 +142,7 @@ final class LeaderState {
         FollowerProgress progress = followers.get(fetch.brokerId());
         if (progress.brokerEpoch() < fetch.brokerEpoch()) {
             // Our image does not show this incarnation yet. The progress of the previous one no longer applies.
-            progress = new FollowerProgress(fetch.brokerId(), fetch.brokerEpoch(), nowMs);
+            progress = new FollowerProgress(fetch.brokerEpoch(), nowMs);
             followers.put(fetch.brokerId(), progress);
         }
         progress.onFetch(Math.min(fetch.ackLsn(), endLsn), endLsn, nowMs);

@@ -272,6 +272,10 @@ public final class ShardReplica {
         return settled() && (row < 0 || !append.keyCheck().mayHaveRecordFrom(highWatermark(row), end));
     }
 
+    ShardStore store() {
+        return store;
+    }
+
     BatchStaging staging() {
         return staging;
     }
@@ -399,7 +403,7 @@ public final class ShardReplica {
     /**
      * Like {@link #appendLogStart}, for one or more different partitions in one document.
      *
-     * @param packed whether to use a single entry; see {@link ShardStore#usesNewestFormat}
+     * @param packed whether to use a single entry; see {@link io.braid.log.SharedLog#usesNewestFormat}
      */
     public void appendLogStarts(List<LogStartAdvance> advances, boolean packed, long nowMs) throws IOException {
         int[] rows = new int[advances.size()];

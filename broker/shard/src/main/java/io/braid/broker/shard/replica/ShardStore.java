@@ -6,7 +6,6 @@ import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochTable;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
-import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TableSnapshot;
 import io.braid.log.table.TransactionTable;
 import java.io.IOException;
@@ -33,40 +32,19 @@ public interface ShardStore {
     TableSnapshot tableSnapshot();
 
     /** Returns whether the tables can look up a partition and a producer, or -1 for none, without reading a file. */
-    default boolean isCached(Uuid topicId, int partition, long producerId) {
-        return true;
-    }
-
-    /** Starts a request for rows that may not be cached. */
-    RowPrefetch prefetch();
-
-    /** Returns whether writers should wait until the changed rows have been flushed. */
-    default boolean isFlushBehind() {
-        return false;
-    }
-
-    /** Returns whether entries may use the formats of the newest {@code metadata.version}. Any thread; blocks. */
-    default boolean usesNewestFormat() throws IOException {
-        return false;
-    }
+    boolean isCached(Uuid topicId, int partition, long producerId);
 
     /** Returns the lowest LSN from which all entries can be read. */
     long startLsn();
 
     /** Returns whether an empty follower should copy a snapshot, which omits archived entries and keeps the age of deleted ones. */
-    default boolean prefersSnapshot() {
-        return false;
-    }
+    boolean prefersSnapshot();
 
     /** Returns the LSN below which the log cannot be truncated, because it has applied a catalog of the archive. */
-    default long archiveAppliedLsn() {
-        return 0;
-    }
+    long archiveAppliedLsn();
 
     /** See {@link io.braid.log.SharedLog#canReplayTo}. */
-    default boolean canReplayTo(long lsn) {
-        return true;
-    }
+    boolean canReplayTo(long lsn);
 
     /** Returns the LSN of the next entry. */
     long nextLsn();

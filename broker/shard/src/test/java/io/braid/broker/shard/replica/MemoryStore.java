@@ -10,7 +10,6 @@ import io.braid.log.table.EpochTable;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
-import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TableSnapshot;
 import io.braid.log.table.TransactionTable;
 import io.braid.protocol.records.BatchHeader;
@@ -20,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.kafka.common.Uuid;
 
 /** An in-memory log. {@link #loseUnforced} discards the unflushed entries. */
 public final class MemoryStore implements ShardStore {
@@ -102,11 +102,6 @@ public final class MemoryStore implements ShardStore {
     @Override
     public EpochTable epochs() {
         return epochs;
-    }
-
-    @Override
-    public RowPrefetch prefetch() {
-        return tables.prefetch();
     }
 
     @Override
@@ -309,5 +304,20 @@ public final class MemoryStore implements ShardStore {
     @Override
     public boolean canReplayTo(long lsn) {
         return lsn >= oldestReplayableLsn;
+    }
+
+    @Override
+    public boolean isCached(Uuid topicId, int partition, long producerId) {
+        return true;
+    }
+
+    @Override
+    public boolean prefersSnapshot() {
+        return false;
+    }
+
+    @Override
+    public long archiveAppliedLsn() {
+        return 0;
     }
 }
