@@ -33,8 +33,8 @@ final class AclDecisions {
 
     static Decision alter(Command.AlterAcls command, ClusterImage image) {
         if (command.acls().size() > Limits.MAX_ACLS_PER_REQUEST) {
-            return Decision.unchanged(CommandResult.failed(
-                    Errors.INVALID_REQUEST, "a request can change at most " + Limits.MAX_ACLS_PER_REQUEST + " ACLs"));
+            return Decision.rejected(
+                    Errors.INVALID_REQUEST, "a request can change at most " + Limits.MAX_ACLS_PER_REQUEST + " ACLs");
         }
         Map<GrantKey, AclGrant> changed = new LinkedHashMap<>();
         List<Item> items = new ArrayList<>();
@@ -65,6 +65,6 @@ final class AclDecisions {
     }
 
     private static Item failed(Errors error, String message) {
-        return Item.failed("", Uuid.ZERO_UUID, error, message);
+        return Item.failed("", error, message);
     }
 }

@@ -20,14 +20,15 @@ final class BrokerDecisions {
     static Decision register(Command.RegisterBroker command, ClusterImage image, long index) {
         Optional<BrokerImage> before = image.broker(command.brokerId());
         if (before.isPresent() && before.get().incarnation().equals(command.incarnation())) {
-            return Decision.unchanged(CommandResult.done(before.get().epoch()));
+            return Decision.done(List.of(), before.get().epoch());
         }
         String problem = unsupported(command.features(), image.metadataVersion());
         if (!problem.isEmpty()) {
-            return rejected(Errors.UNSUPPORTED_VERSION, "broker " + command.brokerId() + " " + problem);
+            return Decision.rejected(Errors.UNSUPPORTED_VERSION, "broker " + command.brokerId() + " " + problem);
         }
         if (command.brokerId() < 0 || (before.isEmpty() && image.brokers().size() >= Limits.MAX_BROKERS)) {
-            return rejected(Errors.INVALID_REGISTRATION, "broker id " + command.brokerId() + " cannot be registered");
+            return Decision.rejected(
+                    Errors.INVALID_REGISTRATION, "broker id " + command.brokerId() + " cannot be registered");
         }
         BrokerImage now = new BrokerImage(
                 command.brokerId(),
@@ -43,7 +44,7 @@ final class BrokerDecisions {
         records.add(new MetadataRecord.BrokerRegistered(now));
         before.ifPresent(old -> records.addAll(ShardDecisions.onNewIncarnation(
                 image, old.id(), keptItsLog(command, old), hasSameDisks(command, old))));
-        return new Decision(records, CommandResult.done(index));
+        return Decision.done(records, index);
     }
 
     /**
@@ -62,37 +63,29 @@ final class BrokerDecisions {
     }
 
     static Decision unfence(Command.UnfenceBroker command, ClusterImage image) {
-        Optional<Decision> stale = checkEpoch(image, command.brokerId(), command.brokerEpoch());
-        if (stale.isPresent()) {
-            return stale.get();
-        }
         if (!broker(image, command.brokerId()).fenced()) {
-            return Decision.unchanged(CommandResult.done(0));
+            return Decision.UNCHANGED;
         }
         List<MetadataRecord> records = new ArrayList<>();
         records.add(new MetadataRecord.BrokerUnfenced(command.brokerId()));
         records.addAll(ShardDecisions.onUnfenced(image, command.brokerId()));
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     static Decision fence(Command.FenceBroker command, ClusterImage image) {
-        Optional<Decision> stale = checkEpoch(image, command.brokerId(), command.brokerEpoch());
-        if (stale.isPresent()) {
-            return stale.get();
-        }
         List<MetadataRecord> records = new ArrayList<>();
         if (!broker(image, command.brokerId()).fenced()) {
             records.add(new MetadataRecord.BrokerFenced(command.brokerId()));
         }
         records.addAll(ShardDecisions.onFenced(image, command.brokerId()));
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     static Decision unregister(Command.UnregisterBroker command, ClusterImage image) {
         int id = command.brokerId();
         Optional<BrokerImage> broker = image.broker(id);
         if (broker.isEmpty()) {
-            return rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + id + " is not registered");
+            return Decision.rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + id + " is not registered");
         }
         List<MetadataRecord> records = new ArrayList<>(
                 UnusedShards.removals(image, shard -> shard.replicas().contains(id)));
@@ -100,49 +93,43 @@ final class BrokerDecisions {
         long replicas =
                 image.shards().stream().filter(s -> s.replicas().contains(id)).count() - records.size();
         if (!broker.get().fenced() || replicas > 0) {
-            return rejected(
+            return Decision.rejected(
                     Errors.INVALID_REQUEST,
                     "broker " + id + (replicas > 0 ? " holds replicas of " + replicas + " shards" : " is running"));
         }
         records.add(new MetadataRecord.BrokerUnregistered(id));
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     static Decision cordon(Command.CordonBroker command, ClusterImage image) {
         Optional<BrokerImage> broker = image.broker(command.brokerId());
         if (broker.isEmpty()) {
-            return rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + command.brokerId() + " is not registered");
+            return Decision.rejected(
+                    Errors.BROKER_ID_NOT_REGISTERED, "broker " + command.brokerId() + " is not registered");
         }
         return broker.get().cordoned() == command.cordoned()
-                ? Decision.unchanged(CommandResult.done(0))
-                : new Decision(
-                        List.of(new MetadataRecord.BrokerCordoned(command.brokerId(), command.cordoned())),
-                        CommandResult.done(0));
+                ? Decision.UNCHANGED
+                : Decision.done(List.of(new MetadataRecord.BrokerCordoned(command.brokerId(), command.cordoned())));
     }
 
     static Decision allocateProducerIds(Command.AllocateProducerIds command, ClusterImage image) {
-        Optional<Decision> stale = checkEpoch(image, command.brokerId(), command.brokerEpoch());
-        if (stale.isPresent()) {
-            return stale.get();
-        }
         long first = image.nextProducerId();
         if (first > Long.MAX_VALUE - Limits.PRODUCER_ID_BLOCK) {
-            return rejected(Errors.UNKNOWN_SERVER_ERROR, "producer ids are exhausted");
+            return Decision.rejected(Errors.UNKNOWN_SERVER_ERROR, "producer ids are exhausted");
         }
-        return new Decision(
-                List.of(new MetadataRecord.ProducerIdsAllocated(first + Limits.PRODUCER_ID_BLOCK)),
-                CommandResult.done(first));
+        return Decision.done(List.of(new MetadataRecord.ProducerIdsAllocated(first + Limits.PRODUCER_ID_BLOCK)), first);
     }
 
     /** Returns a rejection unless the epoch matches the broker's registration. */
     static Optional<Decision> checkEpoch(ClusterImage image, int brokerId, long epoch) {
         Optional<BrokerImage> broker = image.broker(brokerId);
         if (broker.isEmpty()) {
-            return Optional.of(rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + brokerId + " is not registered"));
+            return Optional.of(
+                    Decision.rejected(Errors.BROKER_ID_NOT_REGISTERED, "broker " + brokerId + " is not registered"));
         }
         return broker.get().epoch() == epoch
                 ? Optional.empty()
-                : Optional.of(rejected(
+                : Optional.of(Decision.rejected(
                         Errors.STALE_BROKER_EPOCH,
                         "broker epoch " + epoch + " is stale: the epoch of broker " + brokerId + " is "
                                 + broker.get().epoch()));
@@ -172,9 +159,5 @@ final class BrokerDecisions {
 
     private static BrokerImage broker(ClusterImage image, int id) {
         return image.broker(id).orElseThrow();
-    }
-
-    private static Decision rejected(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.controller;
 
+import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
@@ -59,6 +60,19 @@ public record CommandResult(Errors error, String message, long version, long val
 
         static Item failed(String name, Uuid id, Errors error, String message) {
             return new Item(error, message, name, id, -1, -1);
+        }
+
+        static Item failed(String name, Errors error, String message) {
+            return failed(name, Uuid.ZERO_UUID, error, message);
+        }
+
+        static Item failed(TopicImage topic, Errors error, String message) {
+            return failed(topic.name(), topic.id(), error, message);
+        }
+
+        /** Returns the item of a shard, which is named by its decimal id. */
+        static Item ofShard(int shardId, Errors error, String message) {
+            return new Item(error, message, Integer.toString(shardId), Uuid.ZERO_UUID, -1, -1);
         }
 
         static Item done(String name, Uuid id) {

@@ -32,6 +32,10 @@ final class ConfigDecisions {
 
     private ConfigDecisions() {}
 
+    static Decision alter(Command.AlterConfigs command, ClusterImage image) {
+        return alter(command, image, (topic, configs) -> MirrorDecisions.rejectIfOverwritten(topic, configs, image));
+    }
+
     /** Decides the command, except for the topics whose new configs {@code guard} rejects. */
     static Decision alter(
             Command.AlterConfigs command,
@@ -43,13 +47,14 @@ final class ConfigDecisions {
         for (ConfigChange change : command.changes()) {
             String name = change.resourceName();
             if (!seen.add(change.resourceType() + ":" + name)) {
-                items.add(failed(name, Errors.INVALID_REQUEST, "the request names the resource more than once"));
+                items.add(Item.failed(name, Errors.INVALID_REQUEST, "the request names the resource more than once"));
                 continue;
             }
             boolean ofTopic = change.resourceType() == ClusterImage.TOPIC_RESOURCE;
             Optional<TopicImage> topic = ofTopic ? image.topic(name) : Optional.empty();
             if (ofTopic && topic.isEmpty()) {
-                items.add(failed(name, Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist."));
+                items.add(Item.failed(
+                        name, Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist."));
                 continue;
             }
             Map<String, String> before = image.config(change.resourceType(), name);
@@ -63,7 +68,7 @@ final class ConfigDecisions {
                             .map(key -> key + " can be set only when a topic is created; keep its value"))
                     .or(() -> topic.flatMap(changed -> PlacementEpochs.check(changed, after)));
             if (problem.isPresent()) {
-                items.add(failed(name, Errors.INVALID_CONFIG, problem.get()));
+                items.add(Item.failed(name, Errors.INVALID_CONFIG, problem.get()));
                 continue;
             }
             topic.ifPresent(changed -> PlacementEpochs.update(changed, after));
@@ -188,9 +193,5 @@ final class ConfigDecisions {
         Set<String> parts = new LinkedHashSet<>(Arrays.asList(list.split(",")));
         parts.remove("");
         return parts;
-    }
-
-    private static Item failed(String name, Errors error, String message) {
-        return Item.failed(name, Uuid.ZERO_UUID, error, message);
     }
 }

@@ -14,15 +14,15 @@ final class ControllerDecisions {
 
     static Decision alter(Command.AlterControllers command, ClusterImage image) {
         if (command.after().equals(image.controllers())) {
-            return Decision.unchanged(CommandResult.done(0));
+            return Decision.UNCHANGED;
         }
         if (!command.before().equals(image.controllers())) {
-            return rejected(Errors.INVALID_UPDATE_VERSION, "the set of controllers was changed concurrently");
+            return Decision.rejected(Errors.INVALID_UPDATE_VERSION, "the set of controllers was changed concurrently");
         }
         String problem = problem(command.after());
         return problem.isEmpty()
-                ? new Decision(List.of(new MetadataRecord.ControllersChanged(command.after())), CommandResult.done(0))
-                : rejected(Errors.INVALID_REQUEST, problem);
+                ? Decision.done(List.of(new MetadataRecord.ControllersChanged(command.after())))
+                : Decision.rejected(Errors.INVALID_REQUEST, problem);
     }
 
     private static String problem(List<ControllerImage> controllers) {
@@ -41,9 +41,5 @@ final class ControllerDecisions {
             }
         }
         return "";
-    }
-
-    private static Decision rejected(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

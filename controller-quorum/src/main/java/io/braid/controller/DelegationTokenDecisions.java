@@ -18,7 +18,8 @@ final class DelegationTokenDecisions {
         DelegationToken token = command.token();
         DelegationTokens tokens = image.delegationTokens();
         if (tokens.get(token.id()).isPresent()) {
-            return failed(Errors.DUPLICATE_RESOURCE, "the delegation token " + token.id() + " already exists");
+            return Decision.rejected(
+                    Errors.DUPLICATE_RESOURCE, "the delegation token " + token.id() + " already exists");
         }
         List<MetadataRecord> records = new ArrayList<>();
         int owned = tokens.countOf(token.owner());
@@ -30,28 +31,28 @@ final class DelegationTokenDecisions {
             });
         }
         if (owned - records.size() >= command.maxPerOwner()) {
-            return failed(
+            return Decision.rejected(
                     Errors.POLICY_VIOLATION,
                     "the owner has reached " + Limits.TOKENS_PER_OWNER_SETTING + "=" + command.maxPerOwner()
                             + "; expire unused tokens or raise the limit");
         }
         records.add(new MetadataRecord.DelegationTokenChanged(token));
         CredentialRevocation.onTokenCreated(token, image, records);
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     static Decision setExpiry(Command.SetDelegationTokenExpiry command, ClusterImage image) {
         Optional<DelegationToken> token = image.delegationTokens().get(command.id());
         if (token.isEmpty()) {
-            return failed(Errors.DELEGATION_TOKEN_NOT_FOUND, "the delegation token does not exist");
+            return Decision.rejected(Errors.DELEGATION_TOKEN_NOT_FOUND, "the delegation token does not exist");
         }
         if (token.get().isExpired(command.nowMs())) {
-            return failed(Errors.DELEGATION_TOKEN_EXPIRED, "the delegation token has expired");
+            return Decision.rejected(Errors.DELEGATION_TOKEN_EXPIRED, "the delegation token has expired");
         }
         DelegationToken changed = token.get().expiringAt(command.expiryMs());
-        return new Decision(
+        return Decision.done(
                 changed.equals(token.get()) ? List.of() : List.of(new MetadataRecord.DelegationTokenChanged(changed)),
-                CommandResult.done(changed.expiryMs()));
+                changed.expiryMs());
     }
 
     static Decision delete(Command.DeleteDelegationTokens command, ClusterImage image) {
@@ -61,10 +62,6 @@ final class DelegationTokenDecisions {
                 .filter(token -> token.expiryMs() <= command.maxExpiryMs())
                 .<MetadataRecord>map(token -> new MetadataRecord.DelegationTokenDeleted(token.id()))
                 .toList();
-        return new Decision(CredentialRevocation.withCleanup(records, image), CommandResult.done(records.size()));
-    }
-
-    private static Decision failed(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
+        return Decision.done(CredentialRevocation.withCleanup(records, image), records.size());
     }
 }

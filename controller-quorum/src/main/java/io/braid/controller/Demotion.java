@@ -6,7 +6,6 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Moves leadership away from a broker with a slow disk. The new leaders then shrink the ISRs. Pure.
@@ -26,10 +25,6 @@ public final class Demotion {
     }
 
     static Decision decide(Command.DemoteBroker command, ClusterImage image) {
-        Optional<Decision> stale = BrokerDecisions.checkEpoch(image, command.brokerId(), command.brokerEpoch());
-        if (stale.isPresent()) {
-            return stale.get();
-        }
         List<MetadataRecord> records = new ArrayList<>();
         if (image.broker(command.brokerId()).orElseThrow().demoted() != command.demoted()) {
             records.add(new MetadataRecord.BrokerDemoted(command.brokerId(), command.demoted()));
@@ -37,7 +32,7 @@ public final class Demotion {
         if (command.demoted()) {
             records.addAll(elections(image, command.brokerId()));
         }
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     private static List<MetadataRecord> elections(ClusterImage image, int brokerId) {

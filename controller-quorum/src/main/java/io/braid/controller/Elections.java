@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Elects shard leaders among the running brokers. Only an unclean election picks a replica outside the ISR. */
@@ -134,9 +133,9 @@ final class Elections {
         for (int id : command.shardIds()) {
             Optional<ShardImage> shard = image.shard(id);
             if (shard.isEmpty()) {
-                items.add(failed(id, Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + id + " does not exist"));
+                items.add(Item.ofShard(id, Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + id + " does not exist"));
             } else if (!seen.add(id)) {
-                items.add(failed(id, Errors.INVALID_REQUEST, "the request names the shard more than once"));
+                items.add(Item.ofShard(id, Errors.INVALID_REQUEST, "the request names the shard more than once"));
             } else {
                 items.add(elections.elect(command.election(), shard.get(), records));
             }
@@ -156,14 +155,14 @@ final class Elections {
             return notNeeded(shard);
         }
         if (!unbalanced(shard)) {
-            return failed(
+            return Item.ofShard(
                     shard.id(),
                     Errors.PREFERRED_LEADER_NOT_AVAILABLE,
                     "the preferred leader of shard " + shard.id() + ", broker " + preferred + ", is "
                             + whyNotPreferred(shard, preferred));
         }
         records.add(new ShardChanged(shard.with(shard.isr(), preferred)));
-        return Item.done(Integer.toString(shard.id()), Uuid.ZERO_UUID);
+        return Item.ofShard(shard.id(), Errors.NONE, "");
     }
 
     private String whyNotPreferred(ShardImage shard, int preferred) {
@@ -183,20 +182,16 @@ final class Elections {
         Elected clean = elect(shard, shard.isr());
         Elected elected = clean.found() ? clean : electUnclean(shard, shard.isr());
         if (!elected.found()) {
-            return failed(
+            return Item.ofShard(
                     shard.id(),
                     Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                     "none of the replicas " + shard.replicas() + " of shard " + shard.id() + " is running");
         }
         records.add(new ShardChanged(shard.with(elected.isr(), elected.leader())));
-        return Item.done(Integer.toString(shard.id()), Uuid.ZERO_UUID);
+        return Item.ofShard(shard.id(), Errors.NONE, "");
     }
 
     private static Item notNeeded(ShardImage shard) {
-        return failed(shard.id(), Errors.ELECTION_NOT_NEEDED, Errors.ELECTION_NOT_NEEDED.message());
-    }
-
-    private static Item failed(int shardId, Errors error, String message) {
-        return Item.failed(Integer.toString(shardId), Uuid.ZERO_UUID, error, message);
+        return Item.ofShard(shard.id(), Errors.ELECTION_NOT_NEEDED, Errors.ELECTION_NOT_NEEDED.message());
     }
 }

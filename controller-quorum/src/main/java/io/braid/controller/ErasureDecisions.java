@@ -38,8 +38,8 @@ public final class ErasureDecisions {
         Erasure next = command.erasure();
         Optional<Erasure> stored = image.erasures().get(next.id());
         if (!stored.map(Erasure::state).equals(command.previous())) {
-            return Decision.unchanged(CommandResult.failed(
-                    Errors.INVALID_UPDATE_VERSION, "the erasure has changed meanwhile; see braid erasures"));
+            return Decision.rejected(
+                    Errors.INVALID_UPDATE_VERSION, "the erasure has changed meanwhile; see braid erasures");
         }
         boolean advances = next.isActive() && !command.previous().equals(Optional.of(next.state()));
         boolean starts = next.isActive() && stored.filter(Erasure::isActive).isEmpty();
@@ -56,7 +56,7 @@ public final class ErasureDecisions {
         if (doomed.size() < TOPICS_PER_COMMAND) {
             records.add(new MetadataRecord.ErasureChanged(advances ? started(next, index) : next));
         }
-        return new Decision(records, CommandResult.done(doomed.size()));
+        return Decision.done(records, doomed.size());
     }
 
     private static Erasure started(Erasure erasure, long index) {
@@ -142,7 +142,7 @@ public final class ErasureDecisions {
         receipts.stream()
                 .limit(Math.max(0, receipts.size() + completed - MAX_RECEIPTS))
                 .forEach(old -> records.add(new MetadataRecord.ErasureRemoved(old.id())));
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     /** A standby may have registered since the sender's check. */
@@ -162,11 +162,10 @@ public final class ErasureDecisions {
         return standbys.size() > MAX_STANDBYS
                 ? rejected("the cluster has reached its limit of " + MAX_STANDBYS
                         + " standbys; remove a former one with braid erasures --abandon")
-                : new Decision(
-                        List.of(new MetadataRecord.StandbysChanged(List.copyOf(standbys))), CommandResult.done(0));
+                : Decision.done(List.of(new MetadataRecord.StandbysChanged(List.copyOf(standbys))));
     }
 
     private static Decision rejected(String message) {
-        return Decision.unchanged(CommandResult.failed(Errors.POLICY_VIOLATION, message));
+        return Decision.rejected(Errors.POLICY_VIOLATION, message);
     }
 }

@@ -39,7 +39,7 @@ final class MirrorDecisions {
         }
         Optional<MirrorLink> found = image.mirrorLink(command.linkId());
         if (found.isEmpty()) {
-            return failed(Errors.RESOURCE_NOT_FOUND, "the mirror link does not exist");
+            return Decision.rejected(Errors.RESOURCE_NOT_FOUND, "the mirror link does not exist");
         }
         MirrorLink link = found.get();
         if (change instanceof MirrorChange.AlterLink alter) {
@@ -65,23 +65,23 @@ final class MirrorDecisions {
 
     private static Decision create(Uuid id, MirrorChange.CreateLink create, ClusterImage image) {
         if (!NAME.matcher(create.name()).matches()) {
-            return failed(
+            return Decision.rejected(
                     Errors.INVALID_REQUEST,
                     "the name of the mirror link is invalid; use up to 64 letters, digits, '.', '_' and '-', and start"
                             + " with a letter or digit");
         }
         if (image.mirrorLink(create.name()).isPresent() || image.mirrorLink(id).isPresent()) {
-            return failed(
+            return Decision.rejected(
                     Errors.DUPLICATE_RESOURCE,
                     "the mirror link " + create.name() + " already exists; to change it, run braid mirror alter");
         }
         if (image.mirrorLinks().size() >= Limits.MAX_MIRROR_LINKS) {
-            return failed(
+            return Decision.rejected(
                     Errors.POLICY_VIOLATION,
                     "a cluster can have at most " + Limits.MAX_MIRROR_LINKS + " mirror links; delete one first");
         }
         if (create.source().clusterId().equals(image.clusterId())) {
-            return failed(
+            return Decision.rejected(
                     Errors.INVALID_REQUEST,
                     "the source has this cluster's id, " + image.clusterId() + "; give the address of another cluster");
         }
@@ -96,7 +96,7 @@ final class MirrorDecisions {
                 alter.bytesPerSecond().orElse(old.bytesPerSecond()),
                 alter.paused().orElse(old.paused()));
         if (!link.source().clusterId().equals(old.source().clusterId())) {
-            return failed(
+            return Decision.rejected(
                     Errors.INCONSISTENT_CLUSTER_ID,
                     "the new address belongs to the cluster " + link.source().clusterId()
                             + ", but the link copies from " + old.source().clusterId()
@@ -110,19 +110,19 @@ final class MirrorDecisions {
                             .filter(topic -> old.mirrors(topic) && !kept.contains(topic.name()))
                             .findFirst();
             if (dropped.isPresent()) {
-                return failed(
+                return Decision.rejected(
                         Errors.INVALID_REQUEST,
                         "the new prefixes exclude the mirrored topic "
                                 + dropped.get().name() + "; keep its prefix, or promote the topic first");
             }
         }
-        return link.equals(old) ? Decision.unchanged(CommandResult.done(0)) : store(link, image);
+        return link.equals(old) ? Decision.UNCHANGED : store(link, image);
     }
 
     private static Decision store(MirrorLink link, ClusterImage image) {
         return problem(link, image)
-                .map(problem -> failed(Errors.INVALID_REQUEST, problem))
-                .orElseGet(() -> new Decision(List.of(new MirrorLinkChanged(link)), CommandResult.done(0)));
+                .map(problem -> Decision.rejected(Errors.INVALID_REQUEST, problem))
+                .orElseGet(() -> Decision.done(List.of(new MirrorLinkChanged(link))));
     }
 
     private static Optional<String> problem(MirrorLink link, ClusterImage image) {
@@ -168,23 +168,22 @@ final class MirrorDecisions {
 
     private static Decision delete(MirrorLink link, ClusterImage image) {
         return image.firstTopicWithShape("", link::mirrors)
-                .map(topic -> failed(
+                .map(topic -> Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         "the link still mirrors topics, such as " + topic.name() + "; to keep them, run braid mirror"
                                 + " promote " + link.name() + "; to discard them, pause the link and delete them"))
-                .orElseGet(() ->
-                        new Decision(List.of(new MetadataRecord.MirrorLinkDeleted(link.id())), CommandResult.done(0)));
+                .orElseGet(() -> Decision.done(List.of(new MetadataRecord.MirrorLinkDeleted(link.id()))));
     }
 
     private static Decision sync(MirrorLink link, Command command, ClusterImage image, long index) {
         if (link.paused() || link.finished()) {
-            return failed(Errors.POLICY_VIOLATION, "the mirror link " + link.name() + " is paused or fully promoted");
+            return Decision.rejected(
+                    Errors.POLICY_VIOLATION, "the mirror link " + link.name() + " is paused or fully promoted");
         }
         Function<TopicImage, Optional<Item>> guard =
                 topic -> link.mirrors(topic) && link.stateOf(topic).acceptsCopies()
                         ? Optional.empty()
-                        : Optional.of(Item.failed(
-                                topic.name(), topic.id(), Errors.POLICY_VIOLATION, notCopied(link, topic.name())));
+                        : Optional.of(Item.failed(topic, Errors.POLICY_VIOLATION, notCopied(link, topic.name())));
         if (command instanceof Command.CreatePartitions grow) {
             return TopicDecisions.grow(grow, image, guard);
         }
@@ -217,8 +216,7 @@ final class MirrorDecisions {
     static Optional<Item> rejectIfMirrored(TopicImage topic) {
         return topic.mirror()
                 .filter(mirror -> topic.isMirrored())
-                .map(mirror -> Item.failed(
-                        topic.name(), topic.id(), Errors.POLICY_VIOLATION, mirror.readOnlyMessage(topic.name())));
+                .map(mirror -> Item.failed(topic, Errors.POLICY_VIOLATION, mirror.readOnlyMessage(topic.name())));
     }
 
     /** Rejects a client's change to the configs that a link copies, which are all except throttles and tiering. */
@@ -231,8 +229,7 @@ final class MirrorDecisions {
                                 && !(tiers && TopicMirror.TIERING_KEYS.contains(key))
                                 && !Objects.equals(topic.configs().get(key), configs.get(key))))
                 .map(mirror -> Item.failed(
-                        topic.name(),
-                        topic.id(),
+                        topic,
                         Errors.POLICY_VIOLATION,
                         "the mirror link " + mirror.link() + " copies the settings of the topic " + topic.name()
                                 + "; change them at the source, or first run braid mirror promote " + mirror.link()
@@ -250,7 +247,7 @@ final class MirrorDecisions {
 
     private static Decision deleteOrphans(MirrorLink link, MirrorChange.DeleteOrphans delete, ClusterImage image) {
         if (link.paused()) {
-            return failed(Errors.POLICY_VIOLATION, "the mirror link " + link.name() + " is paused");
+            return Decision.rejected(Errors.POLICY_VIOLATION, "the mirror link " + link.name() + " is paused");
         }
         List<MetadataRecord> records = new ArrayList<>();
         delete.topicIds().stream()
@@ -261,7 +258,7 @@ final class MirrorDecisions {
         if (delete.nextGeneration()) {
             records.add(new MirrorLinkChanged(link.nextGeneration()));
         }
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     /** An unforced promotion cannot finish with an orphan, so it also allows deletions while its topics are stopped. */
@@ -276,7 +273,7 @@ final class MirrorDecisions {
         Map<Uuid, List<MirrorChange.PartitionFault>> byTopic = new LinkedHashMap<>();
         for (MirrorChange.PartitionFault fault : set.faults()) {
             if (fault.reason().length() > Limits.MAX_MIRROR_FAULT_REASON) {
-                return failed(Errors.INVALID_REQUEST, "the reason of a fault is too long");
+                return Decision.rejected(Errors.INVALID_REQUEST, "the reason of a fault is too long");
             }
             byTopic.computeIfAbsent(fault.topicId(), id -> new ArrayList<>()).add(fault);
         }
@@ -288,7 +285,7 @@ final class MirrorDecisions {
                 records.add(new MetadataRecord.TopicMirrorChanged(id, after));
             }
         }));
-        return new Decision(records, CommandResult.done(records.size()));
+        return Decision.done(records, records.size());
     }
 
     /** Applies changes to a topic's faults. A topic with too many stopped partitions stops entirely. */
@@ -307,10 +304,6 @@ final class MirrorDecisions {
         return reasons.entrySet().stream()
                 .map(entry -> new TopicMirror.Fault(entry.getKey(), entry.getValue()))
                 .toList();
-    }
-
-    static Decision failed(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
     }
 
     /** Returns whether a topic's own cleanup policy may stand for a rule at its source, which does not conflict with views. */

@@ -13,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -40,7 +39,10 @@ final class MoveDecisions {
             items.add(
                     seen.add(move.shardId())
                             ? decisions.move(move, records)
-                            : failed(move, Errors.INVALID_REQUEST, "the request names the shard more than once"));
+                            : Item.ofShard(
+                                    move.shardId(),
+                                    Errors.INVALID_REQUEST,
+                                    "the request names the shard more than once"));
         }
         return new Decision(records, CommandResult.of(items));
     }
@@ -48,12 +50,14 @@ final class MoveDecisions {
     private Item move(ShardMove move, List<MetadataRecord> records) {
         Optional<ShardImage> found = image.shard(move.shardId());
         if (found.isEmpty()) {
-            return failed(move, Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + move.shardId() + " does not exist");
+            return Item.ofShard(
+                    move.shardId(), Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + move.shardId() + " does not exist");
         }
         ShardImage shard = found.get();
         String problem = problem(shard, move.replicas());
         if (!problem.isEmpty()) {
-            return failed(move, Errors.INVALID_REPLICA_ASSIGNMENT, "shard " + shard.id() + ": " + problem);
+            return Item.ofShard(
+                    move.shardId(), Errors.INVALID_REPLICA_ASSIGNMENT, "shard " + shard.id() + ": " + problem);
         }
         if (!shard.target().equals(move.replicas())) {
             ShardImage moving = towards(shard, move.replicas());
@@ -61,14 +65,14 @@ final class MoveDecisions {
                     ? new Elections.Elected(moving.leader(), moving.isr())
                     : elections.elect(moving, moving.isr());
             if (next.isr().isEmpty() || (!next.found() && shard.leader() != ShardImage.NO_LEADER)) {
-                return failed(
-                        move,
+                return Item.ofShard(
+                        move.shardId(),
                         Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                         "shard " + shard.id() + " would have no running in-sync replica");
             }
             records.add(new ShardChanged(completeIfReady(ledBy(shard, moving, next), elections)));
         }
-        return Item.done(Integer.toString(shard.id()), Uuid.ZERO_UUID);
+        return Item.ofShard(shard.id(), Errors.NONE, "");
     }
 
     /** Returns why the target replicas are invalid for the shard, or "" if they are valid. */
@@ -150,9 +154,5 @@ final class MoveDecisions {
                 next.found() ? next.leader() : now.lastKnownLeader(),
                 now.adding(),
                 now.removing());
-    }
-
-    private static Item failed(ShardMove move, Errors error, String message) {
-        return Item.failed(Integer.toString(move.shardId()), Uuid.ZERO_UUID, error, message);
     }
 }

@@ -42,8 +42,7 @@ final class PlacementEpochs {
     static Optional<Item> rejectGrowth(TopicImage topic) {
         if (StreamSettings.isStream(topic)) {
             return Optional.of(Item.failed(
-                    topic.name(),
-                    topic.id(),
+                    topic,
                     Errors.INVALID_PARTITIONS,
                     "the topic " + topic.name() + " is a stream, which has exactly one partition"));
         }
@@ -51,8 +50,7 @@ final class PlacementEpochs {
         return partitioner == KeyPartitioner.NONE
                 ? Optional.empty()
                 : Optional.of(Item.failed(
-                        topic.name(),
-                        topic.id(),
+                        topic,
                         Errors.INVALID_PARTITIONS,
                         "the topic " + topic.name() + " has " + KeyPartitioner.CONFIG + "=" + partitioner.value()
                                 + ", and more partitions would move its keys; remove " + KeyPartitioner.CONFIG

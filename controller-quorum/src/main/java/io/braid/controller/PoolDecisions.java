@@ -22,20 +22,20 @@ final class PoolDecisions {
     static Decision alter(Command.AlterPool command, ClusterImage image) {
         Optional<PoolImage> found = image.pool(command.poolId());
         if (found.isEmpty()) {
-            return rejected(Errors.INVALID_REQUEST, "pool " + command.poolId() + " does not exist");
+            return Decision.rejected(Errors.INVALID_REQUEST, "pool " + command.poolId() + " does not exist");
         }
         PoolImage pool = found.get();
         int factor = command.replicationFactor() == 0 ? pool.replicationFactor() : command.replicationFactor();
         List<BrokerImage> running =
                 image.brokers().stream().filter(BrokerImage::acceptsReplicas).toList();
         if (factor < pool.replicationFactor()) {
-            return rejected(
+            return Decision.rejected(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "pool " + pool.id() + " has replication factor " + pool.replicationFactor()
                             + ", which cannot be decreased; to change one topic, use braid topics move");
         }
         if (factor > pool.replicationFactor() && factor > running.size()) {
-            return rejected(
+            return Decision.rejected(
                     Errors.INVALID_REPLICATION_FACTOR,
                     "replication factor " + factor + " requires that many brokers, but only " + running.size()
                             + " are running and not cordoned");
@@ -51,7 +51,7 @@ final class PoolDecisions {
         if (unclean && !pool.uncleanElection()) {
             electUncleanly(image.apply(image.version(), records), pool.id(), records);
         }
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     /** Elects a leader for each leaderless shard of the pool. */
@@ -88,9 +88,5 @@ final class PoolDecisions {
                             ? shard.withReplicas(target)
                             : MoveDecisions.towards(shard, target)));
         }
-    }
-
-    private static Decision rejected(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

@@ -1,7 +1,5 @@
 package io.braid.controller;
 
-import static io.braid.controller.MirrorDecisions.failed;
-
 import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.MirrorLink;
@@ -52,7 +50,7 @@ final class PromotionDecisions {
             return current(set.promotionId(), set.step())
                     .filter(promotion -> set.state() == stateIn(promotion.phase())
                             && link.promotionWithin(promotion).isEmpty())
-                    .map(promotion -> new Decision(setAllStates(promotion.scope(), set.state()), CommandResult.done(0)))
+                    .map(promotion -> Decision.done(setAllStates(promotion.scope(), set.state())))
                     .orElseGet(PromotionDecisions::stale);
         }
         MirrorChange.SetTopicStates set = (MirrorChange.SetTopicStates) change;
@@ -64,7 +62,7 @@ final class PromotionDecisions {
 
     private Decision start(TopicScope scope, boolean force, long index) {
         if (link.promoted().contains(scope)) {
-            return Decision.unchanged(CommandResult.done(0));
+            return Decision.UNCHANGED;
         }
         if (!MirrorDecisions.isPrefix(scope.name())
                 || link.scopes().stream().noneMatch(scope::overlaps)
@@ -72,14 +70,14 @@ final class PromotionDecisions {
                         && image.topic(scope.name())
                                 .filter(topic -> link.created(topic) || (force && byChange()))
                                 .isEmpty())) {
-            return failed(
+            return Decision.rejected(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION,
                     "the link does not mirror "
                             + (MirrorDecisions.isPrefix(scope.name()) ? scope.describe() : "that name")
                             + "; to list its topics, run braid mirror status " + link.name());
         }
         if (link.paused() && !force) {
-            return failed(
+            return Decision.rejected(
                     Errors.POLICY_VIOLATION,
                     "the link is paused, so its topics cannot catch up; run braid mirror resume " + link.name()
                             + ", or add --force to promote them as they are");
@@ -90,22 +88,22 @@ final class PromotionDecisions {
                 .findFirst();
         if (covering.isPresent() && !covering.get().scope().equals(scope)) {
             return force && !covering.get().forced()
-                    ? failed(
+                    ? Decision.rejected(
                             Errors.POLICY_VIOLATION,
                             "the promotion of " + covering.get().scope().describe()
                                     + " is already stopping its topics; wait for it, or force that promotion")
-                    : Decision.unchanged(CommandResult.done(covering.get().id()));
+                    : Decision.done(List.of(), covering.get().id());
         }
         List<Promotion> all = new ArrayList<>(link.promotions());
         if (covering.isEmpty()) {
             long running = inProgress().count();
             if (running >= Limits.MAX_PROMOTIONS) {
-                return failed(
+                return Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         "the link already has " + running + " promotions in progress; wait for one, or cancel one");
             }
             if (link.promoted().with(scope).scopes().size() + running > Limits.MAX_PROMOTED_SCOPES) {
-                return failed(
+                return Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         "a link remembers at most " + Limits.MAX_PROMOTED_SCOPES
                                 + " promoted topics and prefixes; promote a prefix that covers several of them");
@@ -125,7 +123,7 @@ final class PromotionDecisions {
             if (stopping && byChange() && !each.forced() && each.phase() != Phase.FINISHING) {
                 records.addAll(setAllStates(each.scope(), MirrorState.MIRRORING));
             } else if (stopping) {
-                return failed(
+                return Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         "the promotion of " + each.scope().describe()
                                 + " is already stopping its topics; wait for it, or force it if the source is lost");
@@ -134,7 +132,7 @@ final class PromotionDecisions {
         List<Promotion> all = new ArrayList<>(link.promotions());
         all.removeAll(canceled);
         records.addAll(changed(link.promoted(), all, 0).records());
-        return new Decision(records, CommandResult.done(canceled.size()));
+        return Decision.done(records, canceled.size());
     }
 
     private boolean byChange() {
@@ -201,7 +199,7 @@ final class PromotionDecisions {
                 .filter(topic -> topic.mirror().orElseThrow().state() != set.state())
                 .map(topic -> setState(topic, set.state()))
                 .toList();
-        return new Decision(records, CommandResult.done(records.size()));
+        return Decision.done(records, records.size());
     }
 
     private boolean hasTopic(Promotion promotion, MirrorState state) {
@@ -220,12 +218,11 @@ final class PromotionDecisions {
 
     private Decision changed(TopicScopes promoted, List<Promotion> promotions, long value) {
         MirrorLink now = link.withPromotions(promoted, promotions);
-        return new Decision(
-                now.equals(link) ? List.of() : List.of(new MetadataRecord.MirrorLinkChanged(now)),
-                CommandResult.done(value));
+        return Decision.done(now.equals(link) ? List.of() : List.of(new MetadataRecord.MirrorLinkChanged(now)), value);
     }
 
     private static Decision stale() {
-        return failed(Errors.INVALID_UPDATE_VERSION, "the promotion or its topics have changed in the meantime");
+        return Decision.rejected(
+                Errors.INVALID_UPDATE_VERSION, "the promotion or its topics have changed in the meantime");
     }
 }

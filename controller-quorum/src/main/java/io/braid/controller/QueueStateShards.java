@@ -28,12 +28,7 @@ final class QueueStateShards {
     static Decision follow(Decision decision, ClusterImage image) {
         Optional<MetadataRecord> change =
                 isStateTopic(NAME, image) ? addPartitions(decision, image) : deleteUnusedTopic(decision, image);
-        if (change.isEmpty()) {
-            return decision;
-        }
-        List<MetadataRecord> records = new ArrayList<>(decision.records());
-        records.add(change.get());
-        return new Decision(records, decision.result());
+        return decision.followedBy(change.stream().toList());
     }
 
     private static Optional<MetadataRecord> addPartitions(Decision decision, ClusterImage image) {

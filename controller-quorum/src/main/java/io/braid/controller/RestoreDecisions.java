@@ -31,7 +31,7 @@ public final class RestoreDecisions {
     private static Decision start(Restore restore, ClusterImage image) {
         for (Restore other : image.restores().running()) {
             if (other.spec().overlaps(restore.spec())) {
-                return failed(
+                return Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         "the restore of " + other.spec().describe()
                                 + " is running; wait for it, or run braid topics restores --cancel " + other.name());
@@ -41,7 +41,7 @@ public final class RestoreDecisions {
         for (TopicImage topic : image.relocatedTopics()) {
             if (topic.relocations()
                     .anyActive(one -> one.move().isPresent() && restore.covers(topic, one.partition()))) {
-                return failed(
+                return Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         "a partition of " + topic.name() + " is moving; wait for it, or run braid topics move "
                                 + topic.name() + " --cancel");
@@ -49,7 +49,7 @@ public final class RestoreDecisions {
         }
         return image.restores().running().size() < Restores.MAX_RUNNING
                 ? store(restore)
-                : failed(
+                : Decision.rejected(
                         Errors.POLICY_VIOLATION,
                         Restores.MAX_RUNNING + " restores are running; wait for one, or restore a prefix");
     }
@@ -87,8 +87,7 @@ public final class RestoreDecisions {
                         || (topic.isStaged() && image.hasTopic(restore.twinOf(topic.id()))))
                 .findFirst()
                 .map(restore -> CommandResult.Item.failed(
-                        topic.name(),
-                        topic.id(),
+                        topic,
                         Errors.POLICY_VIOLATION,
                         "the restore " + restore.name() + " needs the topic " + topic.name()
                                 + "; wait for it to finish"));
@@ -107,23 +106,20 @@ public final class RestoreDecisions {
         Decision creation = new TopicCreation(command.create(), image.apply(image.version(), records)).decideRestored();
         for (CommandResult.Item item : creation.result().items()) {
             if (!item.ok()) {
-                return failed(item.error(), "the topic " + item.name() + " cannot be created: " + item.message());
+                return Decision.rejected(
+                        item.error(), "the topic " + item.name() + " cannot be created: " + item.message());
             }
         }
         records.addAll(creation.records());
-        return new Decision(records, CommandResult.done(0));
+        return Decision.done(records);
     }
 
     private static Decision store(Restore restore) {
-        return new Decision(List.of(new MetadataRecord.RestoreChanged(restore)), CommandResult.done(0));
+        return Decision.done(List.of(new MetadataRecord.RestoreChanged(restore)));
     }
 
     private static Decision stale() {
-        return failed(
+        return Decision.rejected(
                 Errors.INVALID_UPDATE_VERSION, "the restore has ended or changed meanwhile; see braid topics restores");
-    }
-
-    private static Decision failed(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

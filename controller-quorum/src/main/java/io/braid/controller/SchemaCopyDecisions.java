@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides a {@link SchemaChange.Copy}. A copy never replaces a schema or a setting that a local user has stored. */
@@ -38,7 +37,7 @@ record SchemaCopyDecisions(SchemaEdit edit, String owner) {
                     && link.map(one -> one.copiesSubject(subject)).orElse(true)) {
                 CommandResult result = edit.attempt(() -> decisions.copy(copy));
                 if (!result.ok()) {
-                    failures.put(subject, Item.failed(subject, Uuid.ZERO_UUID, result.error(), result.message()));
+                    failures.put(subject, Item.failed(subject, result.error(), result.message()));
                 }
             }
         }

@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Decides the leader and the ISR of shards. */
@@ -83,26 +82,25 @@ final class ShardDecisions {
     }
 
     static Decision alter(Command.AlterShard command, ClusterImage image) {
-        Optional<Decision> stale = BrokerDecisions.checkEpoch(image, command.brokerId(), command.brokerEpoch());
-        if (stale.isPresent()) {
-            return stale.get();
-        }
         Optional<ShardImage> found = image.shard(command.shardId());
         if (found.isEmpty()) {
-            return rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
+            return Decision.rejected(
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
         }
         ShardImage shard = found.get();
         if (command.leaderEpoch() > shard.leaderEpoch()) {
-            return rejected(Errors.UNKNOWN_LEADER_EPOCH, "shard " + shard.id() + " is at epoch " + shard.leaderEpoch());
+            return Decision.rejected(
+                    Errors.UNKNOWN_LEADER_EPOCH, "shard " + shard.id() + " is at epoch " + shard.leaderEpoch());
         }
         boolean leaves = leaves(command, shard);
         if (command.leaderEpoch() < shard.leaderEpoch() || (shard.leader() != command.brokerId() && !leaves)) {
-            return rejected(
+            return Decision.rejected(
                     Errors.FENCED_LEADER_EPOCH,
                     "shard " + shard.id() + " is led by " + shard.leader() + " in epoch " + shard.leaderEpoch());
         }
         if (command.version() != shard.version()) {
-            return rejected(Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
+            return Decision.rejected(
+                    Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
         }
         Optional<Decision> ineligible = checkMembers(command, shard, image);
         if (ineligible.isPresent()) {
@@ -111,26 +109,21 @@ final class ShardDecisions {
         ShardImage changed =
                 leaves ? withdrawn(shard, command.brokerId(), image) : shard.with(members(command), shard.leader());
         ShardImage now = MoveDecisions.completeIfReady(changed, Elections.of(image));
-        return new Decision(List.of(new ShardChanged(now)), CommandResult.done(now.version()));
+        return Decision.done(List.of(new ShardChanged(now)), now.version());
     }
 
     /** Decides each change independently, because shards do not depend on each other. */
     static Decision alter(Command.AlterShards command, ClusterImage image) {
-        Optional<Decision> stale = BrokerDecisions.checkEpoch(image, command.brokerId(), command.brokerEpoch());
-        if (stale.isPresent()) {
-            return stale.get();
-        }
         List<MetadataRecord> records = new ArrayList<>();
         List<Item> items = new ArrayList<>();
         Set<Integer> seen = new HashSet<>();
         for (Command.InSyncChange change : command.changes()) {
             Decision one = seen.add(change.shardId())
                     ? alter(command.single(change), image)
-                    : rejected(Errors.INVALID_REQUEST, "the request names the shard more than once");
+                    : Decision.rejected(Errors.INVALID_REQUEST, "the request names the shard more than once");
             records.addAll(one.records());
             CommandResult result = one.result();
-            items.add(new Item(
-                    result.error(), result.message(), Integer.toString(change.shardId()), Uuid.ZERO_UUID, -1, -1));
+            items.add(Item.ofShard(change.shardId(), result.error(), result.message()));
         }
         return new Decision(records, CommandResult.of(items));
     }
@@ -139,26 +132,28 @@ final class ShardDecisions {
     static Decision recover(Command.RecoverShard command, ClusterImage image) {
         Optional<ShardImage> found = image.shard(command.shardId());
         if (found.isEmpty()) {
-            return rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
+            return Decision.rejected(
+                    Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + command.shardId() + " does not exist");
         }
         ShardImage shard = found.get();
         if (!shard.isr().isEmpty()) {
-            return rejected(Errors.ELECTION_NOT_NEEDED, "shard " + shard.id() + " has in-sync replicas");
+            return Decision.rejected(Errors.ELECTION_NOT_NEEDED, "shard " + shard.id() + " has in-sync replicas");
         }
         if (command.version() != shard.version()) {
-            return rejected(Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
+            return Decision.rejected(
+                    Errors.INVALID_UPDATE_VERSION, "shard " + shard.id() + " is at version " + shard.version());
         }
         List<Long> epochs = shard.replicas().stream()
                 .map(id -> image.broker(id).map(BrokerImage::epoch).orElse(-1L))
                 .toList();
         if (!epochs.equals(command.brokerEpochs())) {
-            return rejected(
+            return Decision.rejected(
                     Errors.STALE_BROKER_EPOCH, "the replicas of shard " + shard.id() + " have broker epochs " + epochs);
         }
         Elections.Elected next = Elections.of(image).electCleanly(shard, List.of(command.leader()));
         return next.found()
-                ? new Decision(List.of(new ShardChanged(shard.with(next.isr(), next.leader()))), CommandResult.done(0))
-                : rejected(
+                ? Decision.done(List.of(new ShardChanged(shard.with(next.isr(), next.leader()))))
+                : Decision.rejected(
                         Errors.INELIGIBLE_REPLICA,
                         "broker " + command.leader() + " is not a running replica of shard " + shard.id());
     }
@@ -196,7 +191,7 @@ final class ShardDecisions {
                     || broker.isEmpty()
                     || (broker.get().fenced() && !shard.isr().contains(member.brokerId()))
                     || broker.get().epoch() != member.brokerEpoch()) {
-                return Optional.of(rejected(
+                return Optional.of(Decision.rejected(
                         Errors.INELIGIBLE_REPLICA,
                         "broker " + member.brokerId() + " with epoch " + member.brokerEpoch()
                                 + " is not eligible for the ISR of shard " + shard.id()));
@@ -204,7 +199,7 @@ final class ShardDecisions {
         }
         return seen.contains(shard.leader()) || leaves(command, shard)
                 ? Optional.empty()
-                : Optional.of(rejected(Errors.INVALID_REQUEST, "the leader must be in sync"));
+                : Optional.of(Decision.rejected(Errors.INVALID_REQUEST, "the leader must be in sync"));
     }
 
     /** Returns whether the broker leads the shard or is in its ISR. The caller boxes the id once for all shards. */
@@ -233,9 +228,5 @@ final class ShardDecisions {
         if (next.leader() != shard.leader() || !next.isr().equals(shard.isr()) || shard.moving() != changed.moving()) {
             records.add(new ShardChanged(changed));
         }
-    }
-
-    private static Decision rejected(Errors error, String message) {
-        return Decision.unchanged(CommandResult.failed(error, message));
     }
 }

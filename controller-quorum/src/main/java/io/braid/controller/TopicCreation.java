@@ -403,6 +403,6 @@ final class TopicCreation {
     }
 
     private static Item failed(NewTopic topic, Errors error, String message) {
-        return Item.failed(topic.name(), Uuid.ZERO_UUID, error, message);
+        return Item.failed(topic.name(), error, message);
     }
 }

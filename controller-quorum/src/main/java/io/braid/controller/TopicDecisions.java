@@ -74,8 +74,7 @@ final class TopicDecisions {
                     || !hasSameLeaders(topic.get(), each.shards(), image)) {
                 items.add(
                         Item.failed(
-                                topic.get().name(),
-                                each.id(),
+                                topic.get(),
                                 Errors.NOT_LEADER_OR_FOLLOWER,
                                 "the topic is a view or is moving, or the leader of one of its shards has changed since it was found empty"));
             } else {
@@ -95,6 +94,11 @@ final class TopicDecisions {
                         && Integer.valueOf(shard.leaderEpoch()).equals(epochs.get(shard.id())));
     }
 
+    static Decision grow(Command.CreatePartitions command, ClusterImage image) {
+        return grow(command, image, topic -> MirrorDecisions.rejectIfMirrored(topic)
+                .or(() -> PlacementEpochs.rejectGrowth(topic)));
+    }
+
     /** Decides the command, except for the topics that {@code guard} rejects. */
     static Decision grow(
             Command.CreatePartitions command, ClusterImage image, Function<TopicImage, Optional<Item>> guard) {
@@ -108,24 +112,18 @@ final class TopicDecisions {
             Optional<TopicImage> topic = image.topic(each.topic());
             if (topic.isEmpty()) {
                 items.add(Item.failed(
-                        each.topic(),
-                        Uuid.ZERO_UUID,
-                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "topic " + each.topic() + " does not exist"));
+                        each.topic(), Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + each.topic() + " does not exist"));
                 continue;
             }
             TopicImage old = topic.get();
             Optional<Item> rejected = seen.add(each.topic())
                     ? guard.apply(old).or(() -> checkCount(old, each.partitionCount()))
-                    : Optional.of(Item.failed(
-                            old.name(),
-                            old.id(),
-                            Errors.INVALID_REQUEST,
-                            "the request names the topic more than once"));
+                    : Optional.of(
+                            Item.failed(old, Errors.INVALID_REQUEST, "the request names the topic more than once"));
             int more = each.partitionCount() - old.partitionCount();
             if (rejected.isEmpty()) {
                 rejected = limits.violation(old.name(), 0, more)
-                        .map(problem -> Item.failed(old.name(), old.id(), Errors.POLICY_VIOLATION, problem));
+                        .map(problem -> Item.failed(old, Errors.POLICY_VIOLATION, problem));
             }
             if (rejected.isPresent()) {
                 items.add(rejected.get());
@@ -157,8 +155,7 @@ final class TopicDecisions {
                                 old.relocations().size())
                 : pools.check(last.poolClass(), factor);
         if (problem.isPresent()) {
-            return Item.failed(
-                    old.name(), old.id(), problem.get().error(), problem.get().message());
+            return Item.failed(old, problem.get().error(), problem.get().message());
         }
         if (explicit) {
             List<Relocation> placed = pools.pinned().place(old.partitionCount(), wanted.assignment());
@@ -177,8 +174,7 @@ final class TopicDecisions {
         int has = topic.partitionCount();
         if (topic.isView()) {
             return Optional.of(Item.failed(
-                    topic.name(),
-                    topic.id(),
+                    topic,
                     Errors.INVALID_PARTITIONS,
                     "The topic " + topic.name() + " is a view: it has one partition for each shard that it covers."));
         }
@@ -192,7 +188,7 @@ final class TopicDecisions {
                                 : "";
         return problem.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Item.failed(topic.name(), topic.id(), Errors.INVALID_PARTITIONS, problem));
+                : Optional.of(Item.failed(topic, Errors.INVALID_PARTITIONS, problem));
     }
 
     /**

@@ -52,7 +52,7 @@ public final class UnusedShards {
     static Decision remove(Command.RemoveShards command, ClusterImage image) {
         Set<Integer> ids = Set.copyOf(command.shardIds());
         List<MetadataRecord> records = removals(image, shard -> ids.contains(shard.id()));
-        return new Decision(records, CommandResult.done(records.size()));
+        return Decision.done(records, records.size());
     }
 
     /** Returns a record for each unused shard that is selected. */
