@@ -25,30 +25,7 @@ import org.apache.kafka.common.Uuid;
 public final class ClusterImage {
 
     /** The initial image of a broker or controller. */
-    public static final ClusterImage EMPTY = new ClusterImage(
-            0,
-            "",
-            (short) 0,
-            TopicTable.EMPTY,
-            HashTrie.empty(new ConfigKeys()),
-            Acls.EMPTY,
-            DelegationTokens.NONE,
-            List.of(),
-            Restores.NONE,
-            Erasures.NONE,
-            SchemaTable.EMPTY,
-            List.of(),
-            TopicLimits.NONE,
-            PrefixRules.NONE,
-            List.of(),
-            HashTrie.empty(new TopicIdKeys()),
-            0,
-            0,
-            0,
-            new PoolImage[0],
-            new ShardList[0],
-            new BrokerImage[0],
-            List.of());
+    public static final ClusterImage EMPTY = new ClusterImage();
 
     /** Kafka's id for topics in {@code ConfigResource.Type}. */
     public static final byte TOPIC_RESOURCE = 2;
@@ -106,53 +83,57 @@ public final class ClusterImage {
 
     private final long nextProducerId;
 
-    ClusterImage(
-            long version,
-            String clusterId,
-            short metadataVersion,
-            TopicTable topics,
-            HashTrie<ConfigKey, ResourceConfig> configs,
-            Acls acls,
-            DelegationTokens delegationTokens,
-            List<MirrorLink> mirrorLinks,
-            Restores restores,
-            Erasures erasures,
-            SchemaTable schemas,
-            List<ResourceConfig> clientMetrics,
-            TopicLimits topicLimits,
-            PrefixRules prefixRules,
-            List<String> views,
-            HashTrie<Uuid, TopicImage> relocated,
-            long partitionCount,
-            long otherBytes,
-            long nextProducerId,
-            PoolImage[] pools,
-            ShardList[] shards,
-            BrokerImage[] brokers,
-            List<ControllerImage> controllers) {
+    private ClusterImage() {
+        version = 0;
+        clusterId = "";
+        metadataVersion = (short) 0;
+        topics = TopicTable.EMPTY;
+        configs = HashTrie.empty(new ConfigKeys());
+        acls = Acls.EMPTY;
+        delegationTokens = DelegationTokens.NONE;
+        mirrorLinks = List.of();
+        restores = Restores.NONE;
+        erasures = Erasures.NONE;
+        schemas = SchemaTable.EMPTY;
+        clientMetrics = List.of();
+        topicLimits = TopicLimits.NONE;
+        prefixRules = PrefixRules.NONE;
+        views = List.of();
+        relocated = HashTrie.empty(new TopicIdKeys());
+        partitionCount = 0;
+        otherBytes = 0;
+        nextProducerId = 0;
+        pools = new PoolImage[0];
+        shards = new ShardList[0];
+        brokers = new BrokerImage[0];
+        controllers = List.of();
+    }
+
+    /** Takes over the state of a builder, which must not be used afterward. */
+    ClusterImage(ImageBuilder built, long version) {
         this.version = version;
-        this.clusterId = clusterId;
-        this.metadataVersion = metadataVersion;
-        this.topics = topics;
-        this.configs = configs;
-        this.acls = acls;
-        this.delegationTokens = delegationTokens;
-        this.mirrorLinks = mirrorLinks;
-        this.restores = restores;
-        this.erasures = erasures;
-        this.schemas = schemas;
-        this.clientMetrics = clientMetrics;
-        this.topicLimits = topicLimits;
-        this.prefixRules = prefixRules;
-        this.views = views;
-        this.relocated = relocated;
-        this.partitionCount = partitionCount;
-        this.otherBytes = otherBytes;
-        this.nextProducerId = nextProducerId;
-        this.pools = pools;
-        this.shards = shards;
-        this.brokers = brokers;
-        this.controllers = controllers;
+        clusterId = built.clusterId;
+        metadataVersion = built.metadataVersion;
+        topics = built.topics.build();
+        configs = built.configs.done();
+        acls = built.acls;
+        delegationTokens = built.delegationTokens;
+        mirrorLinks = built.mirrorLinks;
+        restores = built.restores;
+        erasures = built.erasures;
+        schemas = built.schemas;
+        clientMetrics = built.clientMetrics;
+        topicLimits = built.topicLimits;
+        prefixRules = built.prefixRules;
+        views = built.views;
+        relocated = built.relocated.done();
+        partitionCount = built.partitionCount;
+        otherBytes = built.otherBytes;
+        nextProducerId = built.nextProducerId;
+        pools = built.pools;
+        shards = built.shards;
+        brokers = built.brokers;
+        controllers = built.controllers;
     }
 
     /** Applies the records and returns the image at {@code toVersion}. */

@@ -130,11 +130,6 @@ public record Erasure(
                 .findFirst();
     }
 
-    /** Returns the offset from which a partition is unaffected. */
-    public long endOffset(Uuid topicId, int partition) {
-        return target(topicId).map(target -> target.endOffset(partition)).orElse(0L);
-    }
-
     /** Returns whether a topic from before the erasure is in its scope. A link's erasure spares the standby's own topics. */
     public boolean covers(TopicImage topic) {
         return !topic.internal()

@@ -17,7 +17,7 @@ import org.apache.kafka.common.Uuid;
  */
 public final class ImageBuilder {
     private final ClusterImage from;
-    private final TopicTableBuilder topics;
+    final TopicTableBuilder topics;
 
     /** The topics that this builder started with, but that remain only if a record creates them again. */
     private HeapTopics reused;
@@ -25,31 +25,31 @@ public final class ImageBuilder {
     /** The slots of {@link #reused} whose topics a record has created again. */
     private final BitSet confirmed = new BitSet();
 
-    private final HashTrie.Edit<ClusterImage.ConfigKey, ResourceConfig> configs;
-    private final HashTrie.Edit<Uuid, TopicImage> relocated;
-    private Acls acls;
-    private DelegationTokens delegationTokens;
-    private List<MirrorLink> mirrorLinks;
-    private Restores restores;
-    private Erasures erasures;
-    private SchemaTable schemas;
-    private List<ResourceConfig> clientMetrics;
-    private TopicLimits topicLimits;
-    private PrefixRules prefixRules;
-    private List<String> views;
+    final HashTrie.Edit<ClusterImage.ConfigKey, ResourceConfig> configs;
+    final HashTrie.Edit<Uuid, TopicImage> relocated;
+    Acls acls;
+    DelegationTokens delegationTokens;
+    List<MirrorLink> mirrorLinks;
+    Restores restores;
+    Erasures erasures;
+    SchemaTable schemas;
+    List<ResourceConfig> clientMetrics;
+    TopicLimits topicLimits;
+    PrefixRules prefixRules;
+    List<String> views;
 
-    private String clusterId;
-    private short metadataVersion;
-    private long partitionCount;
-    private long otherBytes;
-    private long nextProducerId;
-    private PoolImage[] pools;
-    private ShardList[] shards;
+    String clusterId;
+    short metadataVersion;
+    long partitionCount;
+    long otherBytes;
+    long nextProducerId;
+    PoolImage[] pools;
+    ShardList[] shards;
     /** The pending edits, indexed by pool id; null for unchanged pools. */
     private ShardList.Edit[] changed = {};
 
-    private BrokerImage[] brokers;
-    private List<ControllerImage> controllers;
+    BrokerImage[] brokers;
+    List<ControllerImage> controllers;
 
     ImageBuilder(ClusterImage from) {
         this(from, from.topics);
@@ -119,30 +119,7 @@ public final class ImageBuilder {
         }
         finishShards();
         removeUnconfirmed();
-        return new ClusterImage(
-                version,
-                clusterId,
-                metadataVersion,
-                topics.build(),
-                configs.done(),
-                acls,
-                delegationTokens,
-                mirrorLinks,
-                restores,
-                erasures,
-                schemas,
-                clientMetrics,
-                topicLimits,
-                prefixRules,
-                views,
-                relocated.done(),
-                partitionCount,
-                otherBytes,
-                nextProducerId,
-                pools,
-                shards,
-                brokers,
-                controllers);
+        return new ClusterImage(this, version);
     }
 
     void clusterId(String id) {
