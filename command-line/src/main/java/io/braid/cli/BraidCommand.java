@@ -24,6 +24,7 @@ import io.braid.cli.node.NodeLauncher;
 import io.braid.cli.node.NodeProcess;
 import io.braid.cli.node.StartArguments;
 import io.braid.cli.node.StartCommand;
+import io.braid.cli.offsets.StartOffset;
 import io.braid.cli.produce.ProduceCommand;
 import io.braid.cli.profiles.ProfilesCommand;
 import io.braid.cli.queues.QueuesCommand;
@@ -39,10 +40,12 @@ import io.braid.cli.storage.StorageCommand;
 import io.braid.cli.tokens.TokensCommand;
 import io.braid.cli.topics.TopicsCommand;
 import io.braid.cli.transactions.TransactionsCommand;
+import io.braid.cli.units.Units;
 import io.braid.cli.users.UsersCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +102,8 @@ final class BraidCommand {
 
     private static int startNode(Console console, NodeLauncher launcher, StartArguments arguments) {
         try {
-            return new NodeProcess(console, launcher).run(arguments);
+            new NodeProcess(console, launcher).run(arguments);
+            return ExitCode.DONE;
         } catch (InterruptedException | RuntimeException e) {
             return FailedCommand.exitCode(console, e);
         }
@@ -115,12 +119,15 @@ final class BraidCommand {
         commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
         for (CommandLine group : line.getSubcommands().values()) {
             if (!group.getSubcommands().isEmpty()) {
+                group.getCommandSpec().usageMessage().synopsisSubcommandLabel("COMMAND");
                 group.addSubcommand(new HelpCommand());
             }
         }
         PrintWriter out = new PrintWriter(new OutputStreamWriter(console.out(), StandardCharsets.UTF_8));
         line.setOut(out);
         line.setErr(new PrintWriter(new OutputStreamWriter(console.err(), StandardCharsets.UTF_8), true));
+        line.registerConverter(Duration.class, new Units.Seconds());
+        line.registerConverter(StartOffset.class, new StartOffset.Converter());
         line.setAbbreviatedSubcommandsAllowed(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler((e, args) -> onWrongUsage(console, e));
@@ -141,7 +148,7 @@ final class BraidCommand {
     /** Returns the subcommands by name, in the order in which the help lists them. */
     private static Map<String, Supplier<Object>> subcommands(Console console, NodeLauncher launcher) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("start", () -> new StartCommand(console, launcher));
+        commands.put("start", () -> new StartCommand(launcher));
         commands.put("topics", () -> TopicsCommand.class);
         commands.put("groups", () -> GroupsCommand.class);
         commands.put("queues", () -> QueuesCommand.class);
@@ -167,14 +174,13 @@ final class BraidCommand {
         commands.put("quorum", () -> QuorumCommand.class);
         commands.put("features", () -> FeaturesCommand.class);
         commands.put("log", () -> LogCommand.class);
-        commands.put("secure", () -> new SecureCommand(console));
+        commands.put("secure", SecureCommand::new);
         commands.put("profiles", () -> ProfilesCommand.class);
         commands.put("completion", CompletionCommand::new);
         commands.put("help", HelpCommand::new);
-        commands.put("version", () -> new VersionCommand(console));
+        commands.put("version", VersionCommand::new);
         commands.put(
-                "rehearse",
-                () -> new RehearseCommand(console, launcher, (streams, words) -> run(streams, launcher, words)));
+                "rehearse", () -> new RehearseCommand(launcher, (streams, words) -> run(streams, launcher, words)));
         return commands;
     }
 

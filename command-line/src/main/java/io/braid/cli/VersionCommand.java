@@ -1,51 +1,33 @@
 package io.braid.cli;
 
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(name = "version", description = "Print the versions of Braid, the Kafka protocol library and Java.")
-final class VersionCommand implements Callable<Integer> {
+final class VersionCommand extends ConsoleCommand {
 
     @Option(names = "--json", description = "Print one JSON object.")
     private boolean json;
 
-    private final Console console;
-
-    VersionCommand(Console console) {
-        this.console = console;
+    @Override
+    protected boolean json() {
+        return json;
     }
 
     @Override
-    public Integer call() {
-        Properties build = build();
-        Fields version = Fields.of("braid", build.getProperty("version"))
-                .with("kafka-clients", build.getProperty("kafka-clients"))
-                .with("java", Runtime.version().toString());
-        if (json) {
-            console.line(Json.of(version));
-        } else {
-            console.line("braid " + version.get("braid") + " kafka-clients=" + version.get("kafka-clients") + " java="
-                    + version.get("java"));
-        }
-        return ExitCode.DONE;
-    }
-
-    private static Properties build() {
-        Properties properties = new Properties();
+    protected void run() throws IOException {
+        Properties build = new Properties();
         try (InputStream in = VersionCommand.class.getResourceAsStream("/io/braid/cli/build.properties")) {
-            properties.load(in);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            build.load(in);
         }
-        return properties;
+        String braid = build.getProperty("version");
+        Fields others =
+                Fields.of("kafka-clients", build.getProperty("kafka-clients")).with("java", Runtime.version());
+        print(Fields.of("braid", braid).withAll(others), "braid " + braid + " " + Fields.text(others));
     }
 }

@@ -1,8 +1,7 @@
 package io.braid.cli.acls;
 
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
@@ -24,12 +23,8 @@ final class AclLines {
     private AclLines() {}
 
     /** Prints the ACLs grouped by principal. */
-    static void print(Console console, boolean json, Collection<AclBinding> acls) {
-        acls.stream().sorted(ORDER).forEach(acl -> print(console, json, acl));
-    }
-
-    static void print(Console console, boolean json, AclBinding acl) {
-        console.line(json ? Json.of(fields(acl)) : text(acl));
+    static void print(ConsoleCommand command, Collection<AclBinding> acls) {
+        acls.stream().sorted(ORDER).forEach(acl -> command.print(fields(acl), text(acl)));
     }
 
     static String text(AclBinding acl) {

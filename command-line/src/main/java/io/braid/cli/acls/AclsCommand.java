@@ -6,8 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "acls",
         description = "Create, list and delete ACLs.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {AclsCreateCommand.class, AclsListCommand.class, AclsDeleteCommand.class})
-public final class AclsCommand {
-    private AclsCommand() {}
-}
+public final class AclsCommand {}

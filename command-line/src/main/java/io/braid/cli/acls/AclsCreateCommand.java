@@ -52,6 +52,6 @@ final class AclsCreateCommand extends ClientCommand {
         }
         Admin admin = connect();
         admin.createAcls(acls).all().get();
-        AclLines.print(console, options.json(), acls);
+        AclLines.print(this, acls);
     }
 }

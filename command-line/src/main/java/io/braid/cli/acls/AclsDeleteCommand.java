@@ -28,13 +28,13 @@ final class AclsDeleteCommand extends ClientCommand {
         Admin admin = connect();
         if (dryRun.isSet()) {
             Set<AclBinding> found = selection.find(admin);
-            AclLines.print(console, options.json(), found);
+            AclLines.print(this, found);
             // The ACLs look the same as after a deletion, because scripts parse both.
             console.error("dry run: would delete " + found.size() + (found.size() == 1 ? " ACL" : " ACLs"));
             return;
         }
         Set<AclBinding> deleted =
                 new LinkedHashSet<>(admin.deleteAcls(selection.filters()).all().get());
-        AclLines.print(console, options.json(), deleted);
+        AclLines.print(this, deleted);
     }
 }

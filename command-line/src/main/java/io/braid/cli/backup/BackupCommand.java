@@ -2,6 +2,7 @@ package io.braid.cli.backup;
 
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.RestorePoint;
+import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.broker.operator.OperatorApis;
@@ -13,9 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,8 +22,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = "Create, list, verify, hold and copy restore points in the object store.",
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
         subcommands = {
             BackupCommand.Create.class,
             BackupCommand.ListPoints.class,
@@ -49,8 +46,8 @@ public final class BackupCommand {
         return client.sendOnce(request, BackupResponse.class, MAX_WAIT).points();
     }
 
-    static Map<String, Object> fields(BackupResponse.Point point) {
-        Map<String, Object> fields = Fields.of("point", point.id())
+    static Fields fields(BackupResponse.Point point) {
+        Fields fields = Fields.of("point", point.id())
                 .with("cluster", point.clusterId())
                 .with("time", Instant.ofEpochMilli(point.timeMs()).toString());
         fields.putAll(
@@ -95,16 +92,10 @@ public final class BackupCommand {
             name = "list",
             description =
                     "List the restore points, oldest first. With --from, no cluster is needed. --timeout limits only connecting.")
-    static final class ListPoints extends OperatorCommand {
-        @Mixin
-        private SourceOptions source = new SourceOptions();
-
+    static final class ListPoints extends PointsCommand {
         @Override
-        protected boolean runWithoutCluster() {
-            if (source.isGiven()) {
-                exitWith(source.call(console, null, (config, points) -> show(points.list())));
-            }
-            return source.isGiven();
+        void run(RestorePoints points) throws IOException {
+            show(points.list());
         }
 
         @Override
@@ -115,7 +106,7 @@ public final class BackupCommand {
         private void show(List<BackupResponse.Point> points) {
             points.forEach(point -> printRow(fields(point)));
             if (points.isEmpty() && !json()) {
-                text("no restore points");
+                console.line("no restore points");
             }
         }
     }
@@ -124,24 +115,15 @@ public final class BackupCommand {
             name = "verify",
             description =
                     "Download and check every object of a restore point. With --from, no cluster is needed. --timeout limits only connecting.")
-    static final class Verify extends OperatorCommand {
+    static final class Verify extends PointsCommand {
         @Parameters(paramLabel = "POINT", arity = "0..1", description = "The restore point. Default: the newest.")
         private String pointId = "";
 
-        @Mixin
-        private SourceOptions source = new SourceOptions();
-
         @Override
-        protected boolean runWithoutCluster() {
-            if (source.isGiven()) {
-                exitWith(source.call(console, null, (config, points) -> {
-                    RestorePoint point = points.find(pointId);
-                    point.verify(points.runtime(), points.store(), ClusterImage.EMPTY)
-                            .requireNone();
-                    show(point.summary());
-                }));
-            }
-            return source.isGiven();
+        void run(RestorePoints points) throws IOException {
+            RestorePoint point = points.find(pointId);
+            point.verify(points.runtime(), points.store(), ClusterImage.EMPTY).requireNone();
+            show(point.summary());
         }
 
         @Override
@@ -150,9 +132,7 @@ public final class BackupCommand {
         }
 
         private void show(BackupResponse.Point point) {
-            Map<String, Object> fields = fields(point);
-            fields.put("status", "intact");
-            print(fields);
+            print(fields(point).with("status", "intact"));
         }
     }
 }

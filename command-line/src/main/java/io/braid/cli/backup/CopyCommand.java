@@ -68,11 +68,11 @@ final class CopyCommand extends ConsoleCommand {
         if (expire && !point.isEmpty()) {
             throw CliException.usage("--expire could delete the point that you copy; omit one of them");
         }
-        exitWith(source.call(console, null, (config, points) -> {
+        source.call((config, points) -> {
             try (ObjectStore target = ObjectStores.open(SourceOptions.withS3Keys(config, targetFile), to)) {
                 run(points, target, config.remoteStorage().pointRetention());
             }
-        }));
+        });
     }
 
     private void run(RestorePoints points, ObjectStore target, PointRetention retention) throws IOException {

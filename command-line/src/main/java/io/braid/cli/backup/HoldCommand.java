@@ -1,26 +1,22 @@
 package io.braid.cli.backup;
 
 import io.braid.broker.archive.point.Hold;
+import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.config.RemoteStorageKeys;
 import io.braid.broker.operator.BackupRequest;
 import io.braid.broker.operator.BackupResponse;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
-import io.braid.cli.operator.OperatorCommand;
-import io.braid.cli.units.Units;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that add and release holds, through a broker or directly in a store. */
-abstract class HoldCommand extends OperatorCommand {
+abstract class HoldCommand extends PointsCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the hold.")
     private String name;
-
-    @Mixin
-    private SourceOptions source = new SourceOptions();
 
     abstract BackupRequest request(String hold);
 
@@ -32,12 +28,8 @@ abstract class HoldCommand extends OperatorCommand {
     }
 
     @Override
-    protected boolean runWithoutCluster() {
-        if (source.isGiven()) {
-            exitWith(source.call(console, null, (config, points) -> points.hold(request(name))
-                    .forEach(this::show)));
-        }
-        return source.isGiven();
+    void run(RestorePoints points) throws IOException {
+        points.hold(request(name)).forEach(this::show);
     }
 
     @Override
@@ -48,7 +40,7 @@ abstract class HoldCommand extends OperatorCommand {
     private void show(BackupResponse.Point point) {
         print(BackupCommand.fields(point));
         if (!json() && !point.marks().holds().isEmpty()) {
-            text("While the point is held, its records are not erased, regardless of "
+            console.line("While the point is held, its records are not erased, regardless of "
                     + RemoteStorageKeys.ERASE_DEADLINE_MS + ".");
         }
     }
@@ -67,17 +59,16 @@ abstract class HoldCommand extends OperatorCommand {
         @Option(
                 names = "--for",
                 paramLabel = "SECONDS",
-                converter = Units.Seconds.class,
                 description = "End the hold after this time, such as 30d. Default: when you release it.")
-        private Integer seconds;
+        private Duration duration;
 
         @Override
         BackupRequest request(String hold) {
-            if (seconds != null && seconds <= 0) {
+            if (duration != null && duration.toSeconds() <= 0) {
                 throw CliException.usage("--for must be positive");
             }
             return new BackupRequest(
-                    point, hold, seconds == null ? Hold.FOREVER : System.currentTimeMillis() + 1000L * seconds);
+                    point, hold, duration == null ? Hold.FOREVER : System.currentTimeMillis() + duration.toMillis());
         }
     }
 

@@ -86,7 +86,7 @@ public final class RestoreCommand extends ConsoleCommand {
         if (ifNeeded && clusterId.isEmpty()) {
             throw CliException.usage("--if-needed recognizes a restored node by its cluster id; specify --cluster-id");
         }
-        exitWith(source.call(console, data, this::isNeeded, this::restore));
+        source.call(data, this::isNeeded, this::restore);
     }
 
     private boolean isNeeded(NodeConfig config) {

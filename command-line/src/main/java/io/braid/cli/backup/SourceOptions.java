@@ -10,8 +10,6 @@ import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.config.StoreUrl;
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.node.NodeProcess;
 import io.braid.cli.node.StartArguments;
 import io.braid.log.store.ObjectStore;
@@ -67,29 +65,25 @@ final class SourceOptions {
         return url != null || file != null || sourceFile != null || !cluster.isEmpty() || !settings.isEmpty();
     }
 
+    /** Opens the store and runs the work. */
+    void call(Work work) {
+        call(null, config -> true, work);
+    }
+
     /**
-     * Opens the store, runs the work and returns the exit code.
+     * Opens the store only if the work is needed for the node's configuration.
      *
      * @param data the node's data directory, or null
      */
-    int call(Console console, String data, Work work) {
-        return call(console, data, config -> true, work);
-    }
-
-    /** Opens the store only if the work is needed for the node's configuration. */
-    int call(Console console, String data, Predicate<NodeConfig> needed, Work work) {
+    void call(String data, Predicate<NodeConfig> needed, Work work) {
         StoreUrl from = url();
         checkClusterId("--source-cluster", cluster);
-        NodeConfig config = NodeProcess.config(console, new StartArguments(file, settings, data));
-        if (config == null) {
-            return ExitCode.USAGE;
-        }
+        NodeConfig config = NodeProcess.config(new StartArguments(file, settings, data));
         if (!needed.test(config)) {
-            return ExitCode.DONE;
+            return;
         }
         try (ObjectStore store = ObjectStores.open(withS3Keys(config, sourceFile), from)) {
             work.run(config, new RestorePoints(NodeRuntime.SYSTEM, store, cluster));
-            return ExitCode.DONE;
         } catch (IOException e) {
             throw CliException.failed(e instanceof FileSystemException ? e.toString() : e.getMessage(), e);
         }

@@ -71,10 +71,8 @@ final class BrokersAlterCommand extends ClientCommand {
         new ConfigEditor(admin, BrokerSettings.resource(id), changes)
                 .confirmAndApply(console, options, confirmation, dryRun.isSet());
         configs.keySet().forEach(key -> warnIfIneffective(key, running));
-        print(
-                Fields.of("broker", id.orElse(null)).with("outcome", dryRun.outcome("altered")),
-                dryRun.verb("alter", "altered")
-                        + id.map(one -> " broker " + one).orElse(" all brokers"));
+        String subject = id.map(one -> "broker " + one).orElse("all brokers");
+        printChange(dryRun, "alter", "altered", Fields.of("broker", id.orElse(null)), subject);
     }
 
     /** Rejects misspelled keys, which brokers store without complaint, as Kafka's do. */

@@ -18,24 +18,12 @@ import picocli.CommandLine.Parameters;
 /** Base class of the commands that change one broker and print the outcome. */
 abstract class BrokersChangeCommand extends OperatorCommand {
     @Parameters(paramLabel = "ID", description = "The broker id.")
-    private int id;
+    int id;
 
-    private final String outcome;
-
-    BrokersChangeCommand(String outcome) {
-        this.outcome = outcome;
-    }
-
-    abstract io.braid.controller.Command command(int broker);
-
-    int id() {
-        return id;
-    }
-
-    @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
-        client.submit(command(id));
-        print(Fields.of("broker", id).with("outcome", outcome), outcome + " broker " + id);
+    void submit(OperatorClient client, io.braid.controller.Command command, String outcome)
+            throws IOException, InterruptedException {
+        client.submit(command);
+        printOutcome(outcome, Fields.of("broker", id), "broker " + id);
     }
 
     @Command(
@@ -43,25 +31,17 @@ abstract class BrokersChangeCommand extends OperatorCommand {
             description = "Stop assigning replicas to a broker, and prefer other brokers as leaders. The broker keeps"
                     + " its current replicas.")
     static final class Cordon extends BrokersChangeCommand {
-        Cordon() {
-            super("cordoned");
-        }
-
         @Override
-        io.braid.controller.Command command(int broker) {
-            return new CordonBroker(broker, true);
+        protected void run(OperatorClient client) throws IOException, InterruptedException {
+            submit(client, new CordonBroker(id, true), "cordoned");
         }
     }
 
     @Command(name = "uncordon", description = "Allow replicas to be assigned to a cordoned broker again.")
     static final class Uncordon extends BrokersChangeCommand {
-        Uncordon() {
-            super("uncordoned");
-        }
-
         @Override
-        io.braid.controller.Command command(int broker) {
-            return new CordonBroker(broker, false);
+        protected void run(OperatorClient client) throws IOException, InterruptedException {
+            submit(client, new CordonBroker(id, false), "uncordoned");
         }
     }
 
@@ -72,21 +52,17 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         @Mixin
         private DryRun dryRun = new DryRun();
 
-        Remove() {
-            super("removed");
-        }
-
         @Override
         protected void run(OperatorClient client) throws IOException, InterruptedException {
             if (dryRun.isSet()) {
                 obstacle(client.describe("").image()).ifPresent(problem -> {
                     throw CliException.failed(problem);
                 });
-                print(Fields.of("broker", id()).with("outcome", "planned"), "would remove broker " + id());
+                print(Fields.of("broker", id).with("outcome", "planned"), "would remove broker " + id);
                 return;
             }
             try {
-                super.run(client);
+                submit(client, new UnregisterBroker(id), "removed");
             } catch (IOException e) {
                 throw CliException.failed(obstacle(client.describe("").image()).orElseThrow(() -> e), e);
             }
@@ -94,25 +70,20 @@ abstract class BrokersChangeCommand extends OperatorCommand {
 
         /** Returns the reason why the controller rejects the removal, and the fix. */
         private Optional<String> obstacle(ClusterImage image) {
-            Optional<BrokerImage> broker = image.broker(id());
+            Optional<BrokerImage> broker = image.broker(id);
             if (broker.isEmpty()) {
-                return Optional.of("broker " + id() + " is not registered; see braid brokers list");
+                return Optional.of("broker " + id + " is not registered; see braid brokers list");
             }
             long replicas = image.shards().stream()
-                    .filter(shard -> shard.replicas().contains(id()))
+                    .filter(shard -> shard.replicas().contains(id))
                     .count();
             if (replicas > 0) {
-                return Optional.of("broker " + id() + " holds replicas of " + replicas
-                        + " shards; run 'braid shards drain " + id() + " --wait', then stop the broker");
+                return Optional.of("broker " + id + " holds replicas of " + replicas
+                        + " shards; run 'braid shards drain " + id + " --wait', then stop the broker");
             }
             return broker.get().fenced()
                     ? Optional.empty()
-                    : Optional.of("broker " + id() + " is running; stop it first");
-        }
-
-        @Override
-        io.braid.controller.Command command(int broker) {
-            return new UnregisterBroker(broker);
+                    : Optional.of("broker " + id + " is running; stop it first");
         }
     }
 }

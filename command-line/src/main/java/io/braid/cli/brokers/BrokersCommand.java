@@ -6,8 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "brokers",
         description = "List, describe, configure, cordon and remove brokers.",
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
         subcommands = {
             BrokersListCommand.class,
             BrokersDescribeCommand.class,
@@ -18,6 +16,4 @@ import picocli.CommandLine.Command;
             BrokersChangeCommand.Remove.class,
             BrokersRestartCheckCommand.class
         })
-public final class BrokersCommand {
-    private BrokersCommand() {}
-}
+public final class BrokersCommand {}

@@ -18,7 +18,7 @@ final class BrokersDescribeCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, 0);
-        view.caveat().ifPresent(this::problem);
+        view.caveat().ifPresent(console::error);
         BrokerImage broker =
                 view.image().broker(id).orElseThrow(() -> CliException.failed("broker " + id + " is not registered"));
         Map<String, Object> line = new BrokerLines(client, view).of(broker);

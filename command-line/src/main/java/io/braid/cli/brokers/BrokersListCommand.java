@@ -12,7 +12,7 @@ final class BrokersListCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         ShardView view = ShardView.take(client, 0);
-        view.caveat().ifPresent(this::problem);
+        view.caveat().ifPresent(console::error);
         BrokerLines lines = new BrokerLines(client, view);
         view.image().brokers().forEach(broker -> printRow(lines.of(broker)));
     }

@@ -30,9 +30,9 @@ final class BrokersRestartCheckCommand extends OperatorCommand {
                                     .map(reason -> Map.of("kind", reason.kind(), "message", reason.message()))
                                     .toList()));
         } else if (reasons.isEmpty()) {
-            text("broker " + id + " may be stopped");
+            console.line("broker " + id + " may be stopped");
         } else {
-            reasons.forEach(reason -> text("broker " + id + " must not be stopped: " + reason.message()));
+            reasons.forEach(reason -> console.line("broker " + id + " must not be stopped: " + reason.message()));
         }
         failUnless(reasons.isEmpty());
     }

@@ -2,8 +2,6 @@ package io.braid.cli.connection;
 
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ConsoleCommand;
-import io.braid.cli.console.DryRun;
-import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,17 +42,8 @@ public abstract class ClientCommand extends ConsoleCommand {
         return admin;
     }
 
-    /** Prints a result: the fields with {@code --json}, and otherwise the text. */
-    protected final void print(Map<String, ?> fields, String text) {
-        options.print(console, fields, text);
-    }
-
-    /** Prints the outcome of a change, as in "deleted orders" or "would delete orders". */
-    protected final void printChange(DryRun dryRun, String planned, String done, Fields fields, String subject) {
-        print(fields.with("outcome", dryRun.outcome(done)), dryRun.verb(planned, done) + " " + subject);
-    }
-
-    protected final void printRow(Map<String, ?> fields, String text) {
-        printRow(options.json(), fields, text);
+    @Override
+    protected final boolean json() {
+        return options.json();
     }
 }

@@ -5,7 +5,6 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.client.ClientConfig;
 import io.braid.client.network.ClientSecurity;
-import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -52,11 +51,10 @@ public final class ClientOptions {
     private boolean json;
 
     /** Creates options for a command that declares its own. */
-    public static ClientOptions of(BootstrapOption bootstrap, SecurityOptions security, boolean json) {
+    public static ClientOptions of(BootstrapOption bootstrap, SecurityOptions security) {
         ClientOptions options = new ClientOptions();
         options.bootstrap = bootstrap;
         options.security = security;
-        options.json = json;
         return options;
     }
 
@@ -66,16 +64,11 @@ public final class ClientOptions {
      * @param file that cluster's client properties, or null
      */
     public static ClientOptions ofOtherCluster(String addresses, Path file) {
-        return of(BootstrapOption.of(addresses), SecurityOptions.ofOtherCluster(file), false);
+        return of(BootstrapOption.of(addresses), SecurityOptions.ofOtherCluster(file));
     }
 
-    public boolean json() {
+    boolean json() {
         return json;
-    }
-
-    /** Prints a result: the fields with {@code --json}, and otherwise the text. */
-    public void print(Console console, Map<String, ?> fields, String text) {
-        console.line(json ? Json.of(fields) : text);
     }
 
     public List<HostPort> brokers() {

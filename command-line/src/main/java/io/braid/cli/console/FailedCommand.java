@@ -20,7 +20,7 @@ public final class FailedCommand {
             return ExitCode.DONE;
         }
         if (e instanceof CliException cli) {
-            console.error(cli.getMessage());
+            cli.problems().forEach(console::error);
             return cli.exitCode();
         }
         console.error(Failure.oneLine(e));

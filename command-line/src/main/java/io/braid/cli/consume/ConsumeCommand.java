@@ -61,7 +61,6 @@ public final class ConsumeCommand extends ClientCommand {
         @Option(
                 names = {"-o", "--offset"},
                 paramLabel = "OFFSET",
-                converter = StartOffset.Converter.class,
                 description =
                         "Where to start in each partition: an offset, -N for the last N records, earliest or latest.")
         private StartOffset offset;
@@ -172,7 +171,7 @@ public final class ConsumeCommand extends ClientCommand {
         if (group.isPresent()) {
             checkGroup(group.get(), range);
         }
-        RecordPrinter printer = output.printer(console, options, registry.decoder(options.settings(Map.of()), builtIn));
+        RecordPrinter printer = output.printer(console, json(), registry.decoder(options.settings(Map.of()), builtIn));
         Optional<WhereFilter> filter = where.map(
                 text -> new WhereFilter(text, registry.filterDecoder(options.settings(Map.of()), builtIn), console));
         if (filter.isPresent()) {
@@ -268,7 +267,7 @@ public final class ConsumeCommand extends ClientCommand {
     private void readShared(String id, BrokerRegistry builtIn) {
         checkShareGroup(id);
         Map<String, String> settings = options.settings(Map.of());
-        RecordPrinter printer = output.printer(console, options, registry.decoder(settings, builtIn));
+        RecordPrinter printer = output.printer(console, json(), registry.decoder(settings, builtIn));
         registry.removeUsed(settings);
         String bootstrap = options.reachable();
         long limit = max.orElse(Long.MAX_VALUE);

@@ -2,14 +2,11 @@ package io.braid.cli.consume;
 
 import io.braid.broker.schema.Decoded;
 import io.braid.cli.console.Console;
+import io.braid.cli.console.JsonBytes;
 import io.braid.client.RecordHeader;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.protocol.json.Json;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +33,13 @@ final class JsonRecordPrinter implements RecordPrinter {
         line.put("partition", record.partition());
         line.put("offset", record.offset());
         line.put("timestamp", record.timestampMs());
-        put(line, "key", record.key());
-        put(line, "value", record.value());
+        JsonBytes.put(line, "key", record.key());
+        JsonBytes.put(line, "value", record.value());
         List<Map<String, Object>> headers = new ArrayList<>();
         for (RecordHeader header : record.headers()) {
             Map<String, Object> member = new LinkedHashMap<>();
             member.put("name", header.key());
-            put(member, "value", header.value());
+            JsonBytes.put(member, "value", header.value());
             headers.add(member);
         }
         if (!headers.isEmpty()) {
@@ -55,21 +52,6 @@ final class JsonRecordPrinter implements RecordPrinter {
 
     private static Json.Raw raw(Decoded decoded) {
         return new Json.Raw(decoded.toJson(false));
-    }
-
-    private static void put(Map<String, Object> line, String name, byte[] bytes) {
-        try {
-            line.put(
-                    name,
-                    bytes == null
-                            ? null
-                            : StandardCharsets.UTF_8
-                                    .newDecoder()
-                                    .decode(ByteBuffer.wrap(bytes))
-                                    .toString());
-        } catch (CharacterCodingException e) {
-            line.put(name + "Base64", Base64.getEncoder().encodeToString(bytes));
-        }
     }
 
     @Override

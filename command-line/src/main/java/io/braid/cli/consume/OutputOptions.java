@@ -1,6 +1,5 @@
 package io.braid.cli.consume;
 
-import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.Progress;
@@ -33,15 +32,15 @@ final class OutputOptions {
      *
      * @throws CliException if the options contradict each other
      */
-    RecordPrinter printer(Console console, ClientOptions options, Optional<RecordDecoder> decoder) {
+    RecordPrinter printer(Console console, boolean json, Optional<RecordDecoder> decoder) {
         boolean plain = keySeparator.isPresent() || noFinalNewline;
-        if (options.json() && plain) {
+        if (json && plain) {
             throw CliException.usage("--json cannot be combined with --key-separator or --no-final-newline");
         }
-        if (format.isPresent() && (options.json() || plain)) {
+        if (format.isPresent() && (json || plain)) {
             throw CliException.usage("--format cannot be combined with --json, --key-separator or --no-final-newline");
         }
-        if (options.json()) {
+        if (json) {
             return new JsonRecordPrinter(console, decoder);
         }
         RecordPrinter printer = format.isPresent()

@@ -75,7 +75,7 @@ public final class EraseCommand extends ReceiptCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         EraseResponse plan = client.send(request(true), EraseResponse.class);
-        plan.warnings().forEach(warning -> problem("warning: " + warning));
+        plan.warnings().forEach(warning -> console.error("warning: " + warning));
         if (dryRun.isSet()) {
             print(Receipts.preview(plan), "This " + Receipts.effect(plan) + firstKeys() + ".");
             return;
@@ -87,7 +87,7 @@ public final class EraseCommand extends ReceiptCommand {
         EraseResponse started = client.sendOnce(request(false), EraseResponse.class, TIMEOUT);
         started.warnings().stream()
                 .filter(warning -> !plan.warnings().contains(warning))
-                .forEach(warning -> problem("warning: " + warning));
+                .forEach(warning -> console.error("warning: " + warning));
         show(client, started.receipt().orElseThrow());
     }
 

@@ -71,7 +71,7 @@ public final class ErasuresCommand extends ReceiptCommand {
         do {
             ErasuresResponse page = client.send(new ListErasuresRequest("", after, PAGE), ErasuresResponse.class);
             if (after.isEmpty() && page.receipts().isEmpty() && !json()) {
-                text("no erasures");
+                console.line("no erasures");
             }
             page.receipts()
                     .forEach(erasure ->

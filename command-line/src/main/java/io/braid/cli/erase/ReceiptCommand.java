@@ -28,7 +28,7 @@ abstract class ReceiptCommand extends OperatorCommand {
         Erasure erasure = known;
         String id = known.request().name();
         if (waits && !known.isFinished()) {
-            problem("waiting for erasure " + id + ", which continues if you interrupt this command");
+            console.error("waiting for erasure " + id + ", which continues if you interrupt this command");
         }
         while (waits && !erasure.isFinished() && !Receipts.isOverdue(erasure, System.currentTimeMillis())) {
             Thread.sleep(POLL_MS);
@@ -38,10 +38,10 @@ abstract class ReceiptCommand extends OperatorCommand {
         print(json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs));
         if (!json()) {
             erasure.steps()
-                    .forEach(step -> text("  " + step.location() + ": " + Receipts.state(step)
+                    .forEach(step -> console.line("  " + step.location() + ": " + Receipts.state(step)
                             + (step.isPending() ? "" : " at " + Receipts.time(step.endedMs()))
                             + (step.obstacle().isEmpty() ? "" : ": " + step.obstacle())));
-            text("  out of Braid's reach: " + Receipts.OUT_OF_REACH);
+            console.line("  out of Braid's reach: " + Receipts.OUT_OF_REACH);
         }
         failUnless(!waits || Receipts.state(erasure, nowMs).equals("complete"));
     }

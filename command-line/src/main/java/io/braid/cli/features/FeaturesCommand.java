@@ -10,8 +10,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "features",
         description = "Show and upgrade feature levels (metadata.version).",
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
         subcommands = {FeaturesDescribeCommand.class, FeaturesUpgradeCommand.class})
 public final class FeaturesCommand {
     private FeaturesCommand() {}

@@ -26,7 +26,7 @@ final class FeaturesDescribeCommand extends ClientCommand {
                     .with("level", now == null ? 0 : now.maxVersionLevel())
                     .with("min", range.minVersion())
                     .with("max", range.maxVersion());
-            print(line, Fields.text(line));
+            print(line);
         });
     }
 }

@@ -9,7 +9,6 @@ import picocli.CommandLine.Command;
             "List, describe and delete consumer groups, and reset or delete their offsets.",
             "For the backlog and offsets of share groups, use 'braid queues'."
         },
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             GroupsListCommand.class,
             GroupsDescribeCommand.class,
@@ -17,6 +16,4 @@ import picocli.CommandLine.Command;
             GroupsDeleteCommand.class,
             GroupsDeleteOffsetsCommand.class
         })
-public final class GroupsCommand {
-    private GroupsCommand() {}
-}
+public final class GroupsCommand {}

@@ -57,7 +57,7 @@ final class GroupsDeleteCommand extends ClientCommand {
             printChange(dryRun, "delete", "deleted", Fields.of("group", group), group);
         } catch (ApiException e) {
             if (ifExists && e instanceof GroupIdNotFoundException) {
-                print(Fields.of("group", group).with("outcome", "missing"), "missing " + group);
+                printOutcome("missing", Fields.of("group", group), group);
             } else {
                 fail(Failure.ofGroup(group, e));
             }

@@ -37,7 +37,7 @@ final class GroupsDescribeCommand extends ClientCommand {
         }
         try (GroupCatalog groups = GroupCatalog.open(options, this::fail);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
-            GroupCatalog.Visitor printer = options.json() ? new JsonPrinter(progress) : new TextPrinter(progress);
+            GroupCatalog.Visitor printer = json() ? new JsonPrinter(progress) : new TextPrinter(progress);
             if (names.isEmpty()) {
                 groups.list(prefix, Set.of(), Set.of(), group -> describe(groups, group.id(), printer));
             } else {

@@ -41,7 +41,6 @@ public abstract class ResetCommand extends ClientCommand {
         @Option(
                 names = "--to",
                 paramLabel = "OFFSET",
-                converter = StartOffset.Converter.class,
                 description = "Reset to an offset, -N for N records before the end, earliest or latest.")
         private Optional<StartOffset> offset = Optional.empty();
 

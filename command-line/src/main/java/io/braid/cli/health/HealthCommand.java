@@ -36,8 +36,7 @@ public final class HealthCommand extends OperatorCommand {
         int leader = quorum.leader();
         List<HealthIssue> issues = quorum.issues(image, reports, quorum.latestResponseMs());
         long errors = issues.stream().filter(HealthIssue::error).count();
-        Map<String, Object> summary = Fields.of(
-                        "status", errors > 0 ? "unhealthy" : issues.isEmpty() ? "healthy" : "degraded")
+        Fields summary = Fields.of("status", errors > 0 ? "unhealthy" : issues.isEmpty() ? "healthy" : "degraded")
                 .with("brokers", image.brokers().size())
                 .with(
                         "running",
@@ -48,14 +47,9 @@ public final class HealthCommand extends OperatorCommand {
                 .with("controller", leader)
                 .with("errors", errors)
                 .with("warnings", issues.size() - errors);
-        if (json()) {
-            summary.put("issues", issues.stream().map(HealthCommand::fields).toList());
-            print(summary);
-        } else {
-            print(summary);
-            issues.forEach(issue -> text(
-                    "  " + severity(issue) + ": " + issue.subject() + ": " + issue.message() + "; " + issue.action()));
-        }
+        String text = Fields.text(summary);
+        summary.with("issues", issues.stream().map(HealthCommand::fields));
+        print(summary, text, issues.stream().map(HealthCommand::line).toList());
         failUnless(strict ? issues.isEmpty() : errors == 0);
     }
 
@@ -64,8 +58,9 @@ public final class HealthCommand extends OperatorCommand {
         return report != null && report.error() != Errors.NONE;
     }
 
-    private static String severity(HealthIssue issue) {
-        return issue.error() ? "error" : "warning";
+    private static String line(HealthIssue issue) {
+        return (issue.error() ? "error: " : "warning: ") + issue.subject() + ": " + issue.message() + "; "
+                + issue.action();
     }
 
     private static Map<String, Object> fields(HealthIssue issue) {

@@ -6,8 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "log",
         description = "Inspect or verify the logs in a data directory, offline and read-only.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {LogInspectCommand.class, LogVerifyCommand.class})
-public final class LogCommand {
-    private LogCommand() {}
-}
+public final class LogCommand {}

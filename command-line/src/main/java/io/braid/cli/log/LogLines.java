@@ -1,9 +1,11 @@
 package io.braid.cli.log;
 
 import io.braid.cli.console.Console;
+import io.braid.cli.console.JsonBytes;
 import io.braid.log.entry.EntryType;
 import io.braid.log.inspect.InspectedEntry;
 import io.braid.log.table.CopyNote;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.json.Json;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.DecompressionLimitException;
@@ -11,9 +13,6 @@ import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -23,24 +22,13 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
  * Prints an item of a log as its kind followed by {@code name=value} pairs, or as a JSON object with a {@code kind}
  * field.
  */
-final class LogLines {
+record LogLines(Console console, boolean json) {
     /** The largest key or value to print, since formatting makes many copies. Above it, only the size is shown. */
     private static final long MAX_PRINTED_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
-    private final Console console;
-    private final boolean json;
-
-    LogLines(Console console, boolean json) {
-        this.console = console;
-        this.json = json;
-    }
-
     void print(String kind, Map<String, Object> members) {
         if (json) {
-            Map<String, Object> line = new LinkedHashMap<>();
-            line.put("kind", kind);
-            line.putAll(members);
-            console.line(Json.of(line));
+            console.line(Json.of(Fields.of("kind", kind).withAll(members)));
             return;
         }
         StringBuilder text = new StringBuilder(kind);
@@ -128,15 +116,6 @@ final class LogLines {
         }
         byte[] copy = new byte[length];
         record.read(copy, length);
-        try {
-            line.put(
-                    name,
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(ByteBuffer.wrap(copy))
-                            .toString());
-        } catch (CharacterCodingException e) {
-            line.put(name + "Base64", Base64.getEncoder().encodeToString(copy));
-        }
+        JsonBytes.put(line, name, copy);
     }
 }

@@ -8,7 +8,6 @@ import io.braid.log.inspect.LogInspection;
 import io.braid.log.inspect.LogProblem;
 import io.braid.log.inspect.LogVisitor;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,35 +57,30 @@ final class LogVerifyCommand extends ConsoleCommand {
         }
     }
 
+    @Override
+    protected boolean json() {
+        return options.json();
+    }
+
     private void print(LogProblem problem) {
         problems++;
-        if (!options.json()) {
-            console.line(problem.toString());
-            return;
-        }
-        console.line(Json.of(Fields.of("kind", "problem")
-                .with("file", problem.file().toString())
-                .with("position", problem.position())
-                .with("what", problem.what())));
+        Fields fields = Fields.of("kind", "problem").with("file", problem.file().toString());
+        print(fields.with("position", problem.position()).with("what", problem.what()), problem.toString());
     }
 
     private void printTotals() {
-        if (!options.json()) {
-            console.line((problems == 0 ? "good: " : problems + " problems in ") + shards + " shards, " + segments
-                    + " segments, " + entries + " entries, " + bytes + " bytes"
-                    + (objects == 0 ? "" : ", " + objects + " object indexes"));
-            return;
-        }
         Fields line = Fields.of("kind", "totals")
                 .with("problems", problems)
                 .with("shards", shards)
                 .with("segments", segments)
                 .with("entries", entries)
-                .with("bytes", bytes);
-        if (objects > 0) {
-            line.put("objectIndexes", objects);
-        }
-        console.line(Json.of(line));
+                .with("bytes", bytes)
+                .withIf(objects > 0, "objectIndexes", objects);
+        print(
+                line,
+                (problems == 0 ? "good: " : problems + " problems in ") + shards + " shards, " + segments
+                        + " segments, " + entries + " entries, " + bytes + " bytes"
+                        + (objects == 0 ? "" : ", " + objects + " object indexes"));
     }
 
     /** Counts segments and prints problems. */

@@ -2,7 +2,6 @@ package io.braid.cli.mirror;
 
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.DryRun;
 import io.braid.image.SecretSettings;
 import io.braid.protocol.json.Fields;
@@ -18,12 +17,8 @@ import picocli.CommandLine.Option;
         description = {
             "Change a link's addresses, credentials, prefixes or rate limit.",
             "--command-config replaces all client properties, and a link with credentials requires it with --from."
-        },
-        sortOptions = false)
-final class MirrorAlterCommand extends ConsoleCommand {
-
-    @Mixin
-    private LinkName name = new LinkName();
+        })
+final class MirrorAlterCommand extends LinkCommand {
 
     @Mixin
     private SourceOptions source = new SourceOptions();
@@ -47,12 +42,8 @@ final class MirrorAlterCommand extends ConsoleCommand {
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private TargetOptions.WithSource target = new TargetOptions.WithSource();
-
     @Override
     protected void run() throws InterruptedException {
-        String link = name.get();
         if (allTopics && !prefixes.isEmpty()) {
             throw CliException.usage("specify --prefix or --all-topics, not both");
         }
@@ -61,7 +52,7 @@ final class MirrorAlterCommand extends ConsoleCommand {
             throw CliException.usage(
                     "nothing to alter: specify --from, --command-config, --prefix, --all-topics or --rate");
         }
-        target.call(console, client -> {
+        call(client -> {
             String current = client.mirror(link, 0).bootstrapServers();
             Optional<String> addresses = source.named().filter(given -> !given.equals(current));
             Optional<SecretSettings> settings = source.hasFile()
@@ -69,12 +60,9 @@ final class MirrorAlterCommand extends ConsoleCommand {
                     : Optional.empty();
             if (!dryRun.isSet()) {
                 var properties = new AlterMirrorRequest.Properties(addresses, settings, newPrefixes, rate);
-                TargetOptions.alter(console, client, AlterMirrorRequest.alter(link, properties));
+                alter(client, AlterMirrorRequest.alter(link, properties));
             }
-            target.print(
-                    console,
-                    Fields.of("link", link).with("outcome", dryRun.outcome("altered")),
-                    dryRun.verb("alter", "altered") + " link " + link);
+            printChange(dryRun, "alter", "altered", Fields.of("link", link), "link " + link);
         });
     }
 }

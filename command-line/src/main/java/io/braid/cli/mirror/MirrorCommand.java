@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "mirror",
         description = "Copy topics from Kafka or another Braid cluster with the same offsets, and promote the copies.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             MirrorPlanCommand.class,
             MirrorCreateCommand.class,
@@ -19,7 +18,4 @@ import picocli.CommandLine.Command;
             MirrorPauseCommand.Resume.class,
             MirrorDeleteCommand.class
         })
-public final class MirrorCommand {
-
-    private MirrorCommand() {}
-}
+public final class MirrorCommand {}

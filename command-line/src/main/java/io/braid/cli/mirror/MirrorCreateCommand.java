@@ -1,7 +1,6 @@
 package io.braid.cli.mirror;
 
 import io.braid.broker.operator.AlterMirrorRequest;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.units.Units;
 import io.braid.image.MirrorLink;
 import io.braid.protocol.json.Fields;
@@ -17,12 +16,8 @@ import picocli.CommandLine.Option;
         description = {
             "Create a link, which copies topics, their settings, group offsets, ACLs and quotas from a source.",
             "The copies are read-only until you promote them."
-        },
-        sortOptions = false)
-final class MirrorCreateCommand extends ConsoleCommand {
-
-    @Mixin
-    private LinkName name = new LinkName();
+        })
+final class MirrorCreateCommand extends LinkCommand {
 
     @Mixin
     private SourceOptions source = new SourceOptions();
@@ -39,9 +34,6 @@ final class MirrorCreateCommand extends ConsoleCommand {
             converter = Rate.class,
             description = "The maximum bytes per second for the entire cluster, such as 50MiB. Default: unlimited.")
     private long rate = MirrorLink.UNLIMITED;
-
-    @Mixin
-    private TargetOptions.WithSource target = new TargetOptions.WithSource();
 
     /** Converts a rate limit, or "unlimited". Rejects 0, which could be mistaken for a pause. */
     static final class Rate implements CommandLine.ITypeConverter<Long> {
@@ -60,16 +52,11 @@ final class MirrorCreateCommand extends ConsoleCommand {
 
     @Override
     protected void run() throws InterruptedException {
-        String link = name.get();
         String addresses = source.addresses();
         AlterMirrorRequest request =
                 AlterMirrorRequest.create(link, addresses, source.settings(console, addresses), prefixes, rate);
-        target.call(console, client -> {
-            TargetOptions.alter(console, client, request);
-            target.print(
-                    console,
-                    Fields.of("link", link).with("outcome", "created"),
-                    "created link " + link + "; follow it with braid mirror status " + link);
-        });
+        call(client -> alter(client, request));
+        printOutcome(
+                "created", Fields.of("link", link), "link " + link + "; follow it with braid mirror status " + link);
     }
 }

@@ -3,31 +3,20 @@ package io.braid.cli.mirror;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.DryRun;
 import io.braid.protocol.json.Fields;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(
-        name = "delete",
-        description = "Delete a link and its stored credentials. Promote or delete its topics first.",
-        sortOptions = false)
-final class MirrorDeleteCommand extends ConsoleCommand {
-
-    @Mixin
-    private LinkName name = new LinkName();
+@Command(name = "delete", description = "Delete a link and its stored credentials. Promote or delete its topics first.")
+final class MirrorDeleteCommand extends LinkCommand {
 
     @Mixin
     private DryRun dryRun = new DryRun();
 
-    @Mixin
-    private TargetOptions.Alone target = new TargetOptions.Alone();
-
     @Override
     protected void run() throws InterruptedException {
-        String link = name.get();
-        target.call(console, client -> {
+        call(client -> {
             if (dryRun.isSet()) {
                 MirrorStatus.TopicCounts topics = client.mirror(link, 0).topics();
                 if (topics.total() > topics.promoted()) {
@@ -35,12 +24,9 @@ final class MirrorDeleteCommand extends ConsoleCommand {
                             + " the link and delete them");
                 }
             } else {
-                TargetOptions.alter(console, client, AlterMirrorRequest.delete(link));
+                alter(client, AlterMirrorRequest.delete(link));
             }
-            target.print(
-                    console,
-                    Fields.of("link", link).with("outcome", dryRun.outcome("deleted")),
-                    dryRun.verb("delete", "deleted") + " link " + link);
+            printChange(dryRun, "delete", "deleted", Fields.of("link", link), "link " + link);
         });
     }
 }

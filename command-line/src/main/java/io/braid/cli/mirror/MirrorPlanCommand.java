@@ -8,7 +8,6 @@ import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.Progress;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.MirrorLink;
@@ -35,9 +34,8 @@ import picocli.CommandLine.Option;
             "Show what a link would copy from a source, its size, and what Braid would treat differently. Changes nothing.",
             "If you also name this cluster, with --bootstrap, --profile or --target-config, the plan considers its"
                     + " topics, users and number of brokers."
-        },
-        sortOptions = false)
-final class MirrorPlanCommand extends ConsoleCommand {
+        })
+final class MirrorPlanCommand extends TargetCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Mixin
@@ -49,9 +47,6 @@ final class MirrorPlanCommand extends ConsoleCommand {
             description = "Only the topics that start with this prefix; repeatable. Default: all topics.")
     private List<String> prefixes = new ArrayList<>();
 
-    @Mixin
-    private TargetOptions.WithSource target = new TargetOptions.WithSource();
-
     @Override
     protected void run() {
         String addresses = source.addresses();
@@ -62,12 +57,11 @@ final class MirrorPlanCommand extends ConsoleCommand {
         MirrorLink link = MirrorLink.of(Uuid.ZERO_UUID, "plan", from, prefixes, MirrorLink.UNLIMITED);
         // The link's own client shows whether the source accepts the settings as a broker would use them.
         try (Admin admin = settings.newAdmin(link.name());
-                Admin here =
-                        target.isNamed() ? Admin.create(target.client(console).connected(Map.of())) : null;
+                Admin here = isTargetNamed() ? Admin.create(targetOptions().connected(Map.of())) : null;
                 Progress progress = Progress.ofOutput(console, "topics")) {
             MirrorPlan plan = new MirrorPlan(link, admin, Optional.ofNullable(here));
             Map<String, Object> total = plan.read(topic -> {
-                print("topic", topic);
+                printItem("topic", topic);
                 progress.add(1);
             });
             if (plan.hasCompactedTopics() && removesMarkersEarly(options, admin)) {
@@ -79,7 +73,7 @@ final class MirrorPlanCommand extends ConsoleCommand {
                         ""));
             }
             plan.notes().forEach(this::print);
-            print("total", total);
+            printItem("total", total);
         } catch (SyncException e) {
             throw CliException.failed(e.getMessage());
         }
@@ -102,19 +96,17 @@ final class MirrorPlanCommand extends ConsoleCommand {
         return level != null && level.maxVersionLevel() < MetadataVersion.MIRRORING;
     }
 
-    private void print(String type, Map<String, Object> fields) {
-        Map<String, Object> json = Fields.of("type", type);
-        json.putAll(fields);
+    private void printItem(String type, Map<String, Object> fields) {
+        Fields json = Fields.of("type", type).withAll(fields);
         Map<String, Object> flat = new LinkedHashMap<>(fields);
         if (flat.remove("settings") instanceof Map<?, ?> settings) {
             settings.forEach((key, value) -> flat.put(key.toString(), value));
         }
-        target.print(console, json, (type.equals("total") ? "total: " : "") + Fields.text(flat));
+        print(json, (type.equals("total") ? "total: " : "") + Fields.text(flat));
     }
 
     private void print(SyncNote note) {
-        target.print(
-                console,
+        print(
                 Fields.of("type", "note")
                         .with("kind", note.kind().label())
                         .with("subject", note.subject())

@@ -3,13 +3,12 @@ package io.braid.cli.mirror;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.operator.OperatorClient;
-import io.braid.cli.units.Units;
 import io.braid.image.Promotion;
 import io.braid.image.TopicScope;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -23,18 +22,14 @@ import picocli.CommandLine.Option;
             "Make mirrored topics writable. Stop their producers and consumers at the source first.",
             "Waits until this cluster has all topics, records and group offsets, no transaction is open, no group consumes"
                     + " the topics at the source, and no producer has written for mirror.promotion.quiet.ms. The promotion continues if this command ends."
-        },
-        sortOptions = false)
-final class MirrorPromoteCommand extends ConsoleCommand {
+        })
+final class MirrorPromoteCommand extends LinkCommand {
 
     private static final long POLL_MS = 200;
     private static final long PRINT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** How long a promotion may be absent from the status, because another broker's metadata may lag. */
     private static final long MAX_ABSENCE_NS = TimeUnit.SECONDS.toNanos(5);
-
-    @Mixin
-    private LinkName name = new LinkName();
 
     @Mixin
     private ScopeOptions topics = new ScopeOptions();
@@ -51,12 +46,8 @@ final class MirrorPromoteCommand extends ConsoleCommand {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
             description = "How long to wait for the topics to become writable, such as 90 or 10m. Default: 5m.")
-    private int timeoutSeconds = 300;
-
-    @Mixin
-    private TargetOptions.Alone target = new TargetOptions.Alone();
+    private Duration timeout = Duration.ofMinutes(5);
 
     private long promotionId;
     private long deadlineNs;
@@ -65,19 +56,17 @@ final class MirrorPromoteCommand extends ConsoleCommand {
 
     @Override
     protected void run() throws InterruptedException {
-        String link = name.get();
         TopicScope scope = topics.scope();
-        if (timeoutSeconds < 1) {
+        if (timeout.toSeconds() < 1) {
             throw CliException.usage("--timeout must be at least 1");
         }
         if (cancel && force) {
             throw CliException.usage("specify --force or --cancel, not both");
         }
         if (cancel) {
-            target.call(console, client -> {
+            call(client -> {
                 // The broker warns if it has found no promotion to cancel.
-                List<String> warnings = TargetOptions.alter(
-                                console, client, AlterMirrorRequest.cancelPromotion(link, scope))
+                List<String> warnings = alter(client, AlterMirrorRequest.cancelPromotion(link, scope))
                         .warnings();
                 if (warnings.isEmpty()) {
                     print("canceled", "canceled the promotion of " + ScopeOptions.describe(scope), List.of());
@@ -87,10 +76,10 @@ final class MirrorPromoteCommand extends ConsoleCommand {
             });
             return;
         }
-        deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
+        deadlineNs = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
-                target.call(console, client -> promote(client, link, scope));
+                call(client -> promote(client, scope));
                 return;
             } catch (CliException e) {
                 // The promotion survives the failure of a broker, so the command connects again.
@@ -102,11 +91,10 @@ final class MirrorPromoteCommand extends ConsoleCommand {
         }
     }
 
-    private void promote(OperatorClient client, String link, TopicScope scope)
-            throws IOException, InterruptedException {
+    private void promote(OperatorClient client, TopicScope scope) throws IOException, InterruptedException {
         if (promotionId == 0) {
             StatusLines.driver(client.mirror(link, 0)).notes().forEach(note -> console.error(StatusLines.text(note)));
-            promotionId = TargetOptions.alter(console, client, AlterMirrorRequest.promote(link, scope, force))
+            promotionId = alter(client, AlterMirrorRequest.promote(link, scope, force))
                     .promotionId();
         }
         if (promotionId == 0) {
@@ -147,10 +135,6 @@ final class MirrorPromoteCommand extends ConsoleCommand {
     }
 
     private void print(String outcome, String text, List<String> report) {
-        target.print(
-                console, Fields.of("link", name.get()).with("outcome", outcome).with("report", report), text);
-        if (!target.json()) {
-            report.forEach(sentence -> console.line("  " + sentence));
-        }
+        print(Fields.of("link", link).with("outcome", outcome).with("report", report), text, report);
     }
 }

@@ -3,10 +3,8 @@ package io.braid.cli.mirror;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.protocol.json.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -14,12 +12,8 @@ import picocli.CommandLine.Option;
         description = {
             "Show a link's lag, its stopped and lagging partitions, and the items that it cannot copy.",
             "Exits with 0 only if this cluster has all topics, records and group offsets that the link has seen at the source."
-        },
-        sortOptions = false)
-final class MirrorStatusCommand extends ConsoleCommand {
-
-    @Mixin
-    private LinkName name = new LinkName();
+        })
+final class MirrorStatusCommand extends LinkCommand {
 
     @Option(
             names = "--partitions",
@@ -27,18 +21,14 @@ final class MirrorStatusCommand extends ConsoleCommand {
             description = "Show up to N partitions: stopped ones first, then by lag. Default: 20.")
     private int partitions = 20;
 
-    @Mixin
-    private TargetOptions.Alone target = new TargetOptions.Alone();
-
     @Override
     protected void run() throws InterruptedException {
-        String link = name.get();
         if (partitions < 0 || partitions > DescribeMirrorsRequest.MAX_PARTITIONS) {
             throw CliException.usage("--partitions must be from 0 to " + DescribeMirrorsRequest.MAX_PARTITIONS);
         }
-        target.call(console, client -> {
+        call(client -> {
             MirrorStatus status = client.mirror(link, partitions);
-            if (target.json()) {
+            if (json()) {
                 console.line(Json.of(StatusLines.document(status)));
             } else {
                 StatusLines.lines(status, System.currentTimeMillis()).forEach(console::line);

@@ -4,12 +4,10 @@ import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.Progress;
 import io.braid.cli.mirror.verify.Difference;
 import io.braid.cli.mirror.verify.Totals;
 import io.braid.cli.mirror.verify.Verification;
-import io.braid.cli.units.Units;
 import io.braid.image.TopicScope;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
@@ -25,12 +23,8 @@ import picocli.CommandLine.Option;
             "Compare a link's topics with the source by offset and checksum. The source may be in use.",
             "Reads all records of both clusters, so it needs the source's --command-config. Prints the first"
                     + " difference of each partition, and exits with 0 only if it read everything and found none."
-        },
-        sortOptions = false)
-final class MirrorVerifyCommand extends ConsoleCommand {
-
-    @Mixin
-    private LinkName name = new LinkName();
+        })
+final class MirrorVerifyCommand extends LinkCommand {
 
     @Mixin
     private ScopeOptions topics = new ScopeOptions();
@@ -41,46 +35,40 @@ final class MirrorVerifyCommand extends ConsoleCommand {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
             description = "How long to wait for a lagging copy before it counts as a difference. Default: 30.")
-    private int waitSeconds = 30;
-
-    @Mixin
-    private TargetOptions.WithSource target = new TargetOptions.WithSource();
+    private Duration maxWait = Duration.ofSeconds(30);
 
     @Override
     protected void run() throws InterruptedException {
-        String link = name.get();
         TopicScope scope = topics.scope();
-        if (waitSeconds < 0) {
+        if (maxWait.isNegative()) {
             throw CliException.usage("--wait must not be negative");
         }
-        target.call(console, client -> {
+        call(client -> {
             MirrorStatus status = client.mirror(link, DescribeMirrorsRequest.MAX_PARTITIONS);
             ClientOptions original = source.client(source.named().orElse(status.bootstrapServers()));
-            Duration wait = Duration.ofSeconds(status.state() == MirrorStatus.State.PAUSED ? 0 : waitSeconds);
+            Duration wait = status.state() == MirrorStatus.State.PAUSED ? Duration.ZERO : maxWait;
             Report report = new Report();
             Totals totals;
             try (report;
-                    Verification verification = new Verification(original, target.client(console), wait, report)) {
+                    Verification verification = new Verification(original, targetOptions(), wait, report)) {
                 totals = new LinkTopics(client, status, scope, wait, verification, report).verify(original);
             }
-            summarize(link, totals, report.differences);
+            summarize(totals, report.differences);
         });
     }
 
-    private void summarize(String link, Totals totals, long differences) {
+    private void summarize(Totals totals, long differences) {
         if (totals.topics() == 0 && differences == 0) {
             throw CliException.failed("nothing was compared, because no topic of link " + link
                     + " matches; check the selection and your permissions on both clusters");
         }
-        Map<String, Object> fields = Fields.of("link", link)
+        print(Fields.of("link", link)
                 .with("topics", totals.topics())
                 .with("partitions", totals.partitions())
                 .with("equal-records", totals.records())
                 .with("compacted-records", totals.compacted())
-                .with("differences", differences);
-        target.print(console, fields, Fields.text(fields));
+                .with("differences", differences));
         failUnless(differences == 0);
     }
 
@@ -100,7 +88,7 @@ final class MirrorVerifyCommand extends ConsoleCommand {
             String text = Fields.text(fields) + ": " + difference.message();
             fields.put("message", difference.message());
             progress.close();
-            target.print(console, fields, text);
+            print(fields, text);
             console.flush();
         }
 

@@ -12,7 +12,6 @@ import io.braid.broker.config.ShellValues;
 import io.braid.broker.config.StreamKeys;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
 import io.braid.protocol.memory.Parallelism;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -26,21 +25,11 @@ import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /** Runs a node until it fails or the process receives a stop signal. */
-public final class NodeProcess {
-    private final Console console;
-    private final NodeLauncher launcher;
+public record NodeProcess(Console console, NodeLauncher launcher) {
 
-    public NodeProcess(Console console, NodeLauncher launcher) {
-        this.console = console;
-        this.launcher = launcher;
-    }
-
-    /** Returns the exit code when the node has stopped. */
-    public int run(StartArguments arguments) throws InterruptedException {
-        NodeConfig config = config(console, arguments);
-        if (config == null) {
-            return ExitCode.USAGE;
-        }
+    /** Returns when the node has stopped. */
+    public void run(StartArguments arguments) throws InterruptedException {
+        NodeConfig config = config(arguments);
         Parallelism.ofProcess().nettyProperties(config.networkThreads()).forEach((name, value) -> System.getProperties()
                 .putIfAbsent(name, value.toString()));
         AtomicBoolean stopRequested = new AtomicBoolean();
@@ -62,15 +51,11 @@ public final class NodeProcess {
                 throw e;
             }
         }
-        return ExitCode.DONE;
     }
 
-    /** Validates the configuration without starting the node, and returns the exit code. */
-    int check(StartArguments arguments) {
-        NodeConfig config = config(console, arguments);
-        if (config == null) {
-            return ExitCode.USAGE;
-        }
+    /** Validates the configuration without starting the node. */
+    void check(StartArguments arguments) {
+        NodeConfig config = config(arguments);
         try {
             StartChecks.run(config);
         } catch (NodeStartException e) {
@@ -93,15 +78,14 @@ public final class NodeProcess {
         }
         show(NodeKeys.ADMIN_LISTENER, List.of(addresses.admin()));
         show(NodeKeys.LOG_DIRS, config.logDirectories());
-        return ExitCode.DONE;
     }
 
     private void show(ConfigKey<?> key, List<?> values) {
         console.line("  " + key + "=" + values.stream().map(Object::toString).collect(Collectors.joining(",")));
     }
 
-    /** Returns the configuration, or prints its problems and returns null. */
-    public static NodeConfig config(Console console, StartArguments arguments) {
+    /** Returns the configuration, or throws a {@link CliException} with all its problems. */
+    public static NodeConfig config(StartArguments arguments) {
         NodeConfigSources sources = new NodeConfigSources();
         try {
             if (arguments.file() != null) {
@@ -121,10 +105,8 @@ public final class NodeProcess {
                     .warn("{}", warning));
             return config;
         } catch (ConfigException e) {
-            for (ConfigProblem problem : e.problems()) {
-                console.error(problem.message());
-            }
-            return null;
+            throw CliException.usage(
+                    e.problems().stream().map(ConfigProblem::message).toList());
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.braid.cli.node;
 
-import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -13,7 +12,7 @@ import picocli.CommandLine.Option;
         description = "Start a node in the foreground. SIGTERM or Ctrl-C shuts it down cleanly; a second signal"
                 + " stops it immediately.",
         sortOptions = false)
-public final class StartCommand implements Callable<Integer> {
+public final class StartCommand extends ConsoleCommand {
 
     @Option(
             names = "--config",
@@ -37,18 +36,20 @@ public final class StartCommand implements Callable<Integer> {
                             + " and exit without starting.")
     private boolean check;
 
-    private final Console console;
     private final NodeLauncher launcher;
 
-    public StartCommand(Console console, NodeLauncher launcher) {
-        this.console = console;
+    public StartCommand(NodeLauncher launcher) {
         this.launcher = launcher;
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected void run() throws InterruptedException {
         NodeProcess process = new NodeProcess(console, launcher);
         StartArguments arguments = new StartArguments(file, settings, data);
-        return check ? process.check(arguments) : process.run(arguments);
+        if (check) {
+            process.check(arguments);
+        } else {
+            process.run(arguments);
+        }
     }
 }

@@ -6,13 +6,9 @@ import io.braid.cli.connection.Endpoint;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
-import io.braid.cli.units.Units;
 import io.braid.controller.CommandResult;
-import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,13 +19,8 @@ public abstract class OperatorCommand extends ConsoleCommand {
     @Mixin
     private BootstrapOption bootstrap = new BootstrapOption();
 
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "10",
-            description = "How long to wait for a response. Default: 10.")
-    private int timeoutSeconds;
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "How long to wait for a response. Default: 10.")
+    private Duration timeout = Duration.ofSeconds(10);
 
     @Mixin
     private SecurityOptions security = new SecurityOptions(Endpoint.BROKERS, () -> bootstrap.isGiven());
@@ -43,10 +34,10 @@ public abstract class OperatorCommand extends ConsoleCommand {
         if (runWithoutCluster()) {
             return;
         }
-        if (timeoutSeconds < 1) {
+        if (timeout.toSeconds() < 1) {
             throw CliException.usage("--timeout must be at least 1");
         }
-        new OperatorSession(bootstrap, security).call(console, Duration.ofSeconds(timeoutSeconds), this::run);
+        new OperatorSession(bootstrap, security).call(console, timeout, this::run);
     }
 
     protected abstract void run(OperatorClient client) throws IOException, InterruptedException;
@@ -61,38 +52,12 @@ public abstract class OperatorCommand extends ConsoleCommand {
 
     /** Returns the same connection options for the clients of other APIs. */
     protected final ClientOptions clientOptions() {
-        return ClientOptions.of(bootstrap, security, json);
+        return ClientOptions.of(bootstrap, security);
     }
 
-    protected boolean json() {
+    @Override
+    protected final boolean json() {
         return json;
-    }
-
-    protected void text(String line) {
-        console.line(line);
-    }
-
-    public void flush() {
-        table.end();
-        console.flush();
-    }
-
-    protected void problem(String line) {
-        console.error(line);
-    }
-
-    /** Prints one object as JSON or as {@code key=value} pairs. */
-    public void print(Map<String, ?> fields) {
-        print(fields, Fields.text(fields));
-    }
-
-    /** Prints a result: the fields with {@code --json}, and otherwise the text. */
-    protected void print(Map<String, ?> fields, String text) {
-        console.line(json ? Json.of(fields) : text);
-    }
-
-    public final void printRow(Map<String, ?> fields) {
-        printRow(json, fields, Fields.text(fields));
     }
 
     /** Fails the command for each rejected item. */

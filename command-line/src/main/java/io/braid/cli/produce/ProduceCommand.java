@@ -152,7 +152,7 @@ public final class ProduceCommand extends ClientCommand {
     }
 
     private void print(LineProducer sender) {
-        if (options.json()) {
+        if (json()) {
             sender.summaries().forEach(summary -> console.line(Json.of(summary)));
         } else {
             console.line(sender.totals());

@@ -2,20 +2,17 @@ package io.braid.cli.profiles;
 
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.ConsoleCommand;
-import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** Base class of the commands that read or change the user's profiles. */
 abstract class ProfileCommand extends ConsoleCommand {
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
-    boolean json;
+    private boolean json;
 
     abstract void run(Profiles profiles) throws IOException;
 
@@ -24,12 +21,9 @@ abstract class ProfileCommand extends ConsoleCommand {
         run(Profiles.ofUser());
     }
 
-    void print(Map<String, Object> fields, String... text) {
-        (json ? List.of(Json.of(fields)) : List.of(text)).forEach(console::line);
-    }
-
-    void warn(String problem) {
-        console.error(problem);
+    @Override
+    protected final boolean json() {
+        return json;
     }
 
     /** Replaces a file atomically. A temporary file is readable only by its owner, so the result is too. */

@@ -21,7 +21,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "profiles",
         description = "Store the addresses and credentials of clusters under names, for --profile.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             ProfilesSetCommand.class,
             ProfilesCommand.Use.class,
@@ -55,7 +54,8 @@ public final class ProfilesCommand {
                 Stream.of("BRAID_PROFILE", "BRAID_CLIENT_CONFIG", "BRAID_BOOTSTRAP")
                         .filter(variable ->
                                 !System.getenv().getOrDefault(variable, "").isEmpty())
-                        .forEach(variable -> warn(variable + " takes precedence over the current profile; unset it"));
+                        .forEach(variable ->
+                                console.error(variable + " takes precedence over the current profile; unset it"));
             }
             print(Fields.of("profile", name).with("outcome", "selected"), none ? "using no profile" : "using " + name);
         }
@@ -69,9 +69,7 @@ public final class ProfilesCommand {
             String current = profiles.current().orElse("");
             for (String name : profiles.names()) {
                 String brokers = Profiles.read(profiles.file(name)).get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
-                Map<String, Object> fields =
-                        Fields.of("profile", name).with("bootstrap", brokers).with("current", name.equals(current));
-                printRow(json, fields, Fields.text(fields));
+                printRow(Fields.of("profile", name).with("bootstrap", brokers).with("current", name.equals(current)));
             }
         }
     }
@@ -93,10 +91,8 @@ public final class ProfilesCommand {
                     SECRET.matcher(key).find() ? "(hidden)" : value.replaceAll("://[^/@,]*@", "://(hidden)@"));
             print(
                     Fields.of("profile", name).with("file", file.toString()).with("properties", properties),
-                    Stream.concat(
-                                    Stream.of("profile=" + name + " file=" + file),
-                                    properties.entrySet().stream().map(property -> "  " + property))
-                            .toArray(String[]::new));
+                    "profile=" + name + " file=" + file,
+                    properties.entrySet().stream().map(String::valueOf).toList());
         }
     }
 
@@ -118,9 +114,7 @@ public final class ProfilesCommand {
                 }
                 Files.delete(file);
             }
-            print(
-                    Fields.of("profile", name).with("outcome", dryRun.outcome("deleted")),
-                    dryRun.verb("delete", "deleted") + " " + name);
+            printChange(dryRun, "delete", "deleted", Fields.of("profile", name), name);
         }
     }
 }

@@ -78,8 +78,7 @@ final class ProfilesSetCommand extends ProfileCommand {
                 ? Path.of(value).toAbsolutePath().toString()
                 : value);
         replace(file, format(properties));
-        String outcome = exists ? "updated" : "created";
-        print(Fields.of("profile", name).with("outcome", outcome), outcome + " " + name);
+        printOutcome(exists ? "updated" : "created", Fields.of("profile", name), name);
     }
 
     /** Formats the properties in ASCII, which Kafka's tools can also read, sorted and without a timestamp. */

@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "queues",
         description = "Inspect and configure share groups, and redrive their dead letters.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             QueuesListCommand.class,
             QueuesDescribeCommand.class,
@@ -15,6 +14,4 @@ import picocli.CommandLine.Command;
             QueuesResetCommand.class,
             QueuesDeleteCommand.class
         })
-public final class QueuesCommand {
-    private QueuesCommand() {}
-}
+public final class QueuesCommand {}

@@ -57,13 +57,15 @@ final class QueuesDeleteCommand extends ClientCommand {
         }
         try (GroupCatalog catalog = GroupCatalog.open(options, this::fail)) {
             for (String group : groups) {
+                Fields fields = Fields.of("group", group).with("topic", topic.orElse(null));
+                String subject = group + topic.map(name -> " topic=" + name).orElse("");
                 try {
                     check(catalog, group);
                     delete(admin, group);
-                    print(group, dryRun.outcome("deleted"), dryRun.verb("delete", "deleted"));
+                    printChange(dryRun, "delete", "deleted", fields, subject);
                 } catch (ApiException e) {
                     if (ifExists && e instanceof GroupIdNotFoundException) {
-                        print(group, "missing", "missing");
+                        printOutcome("missing", fields, subject);
                     } else {
                         fail(Failure.ofGroup(group, e));
                     }
@@ -93,11 +95,5 @@ final class QueuesDeleteCommand extends ClientCommand {
                                     .all()
                             : admin.deleteShareGroups(List.of(group)).all());
         }
-    }
-
-    private void print(String group, String outcome, String verb) {
-        print(
-                Fields.of("group", group).with("topic", topic.orElse(null)).with("outcome", outcome),
-                verb + " " + group + topic.map(name -> " topic=" + name).orElse(""));
     }
 }

@@ -48,13 +48,13 @@ final class QueuesDescribeCommand extends ReportCommand {
         if (json()) {
             print(fields.report(group, report));
         } else {
-            text(line(fields.group(new NamedTotals(group, report.totals()))));
-            report.topics().forEach(one -> text("  " + line(fields.topic(one))));
+            console.line(line(fields.group(new NamedTotals(group, report.totals()))));
+            report.topics().forEach(one -> console.line("  " + line(fields.topic(one))));
             if (report.topics().stream()
                             .mapToLong(one -> one.totals().partitions())
                             .sum()
                     < report.totals().partitions()) {
-                problem("the totals include topics that are not listed; raise --limit, or pass --topic");
+                console.error("the totals include topics that are not listed; raise --limit, or pass --topic");
             }
             section("partitions", report.totals().partitions(), report.partitions(), fields::partition);
             section("stuck keys", report.totals().stuckKeys(), report.stuck(), fields::stuck);
@@ -64,8 +64,8 @@ final class QueuesDescribeCommand extends ReportCommand {
 
     private <T> void section(String title, long total, List<T> rows, Function<T, Map<String, Object>> fields) {
         if (total > 0) {
-            text(title + (rows.size() < total ? " (" + rows.size() + " of " + total + "):" : ":"));
-            rows.stream().map(fields).forEach(row -> printRow(false, row, "  " + line(row)));
+            console.line(title + (rows.size() < total ? " (" + rows.size() + " of " + total + "):" : ":"));
+            rows.stream().map(fields).forEach(row -> printRow(row, "  " + line(row)));
             table.end();
         }
     }

@@ -21,7 +21,7 @@ final class QueuesListCommand extends ReportCommand {
             ListQueuesResponse page = client.send(
                     new ListQueuesRequest(prefix, after, ListQueuesRequest.MAX_LIMIT), ListQueuesResponse.class);
             QueueFields fields = new QueueFields(System.currentTimeMillis());
-            page.groups().stream().map(fields::group).forEach(group -> printRow(json(), group, line(group)));
+            page.groups().stream().map(fields::group).forEach(group -> printRow(group, line(group)));
             flush();
             incomplete = incomplete.isEmpty() ? page.incomplete() : incomplete;
             after = page.next();

@@ -53,14 +53,11 @@ final class QueuesRedriveCommand extends ReportCommand {
     }
 
     private void printOutcome(long records) {
-        if (json()) {
-            print(Fields.of("group", group).with("records", records).with("outcome", dryRun.outcome("redriven")));
-        } else {
-            text(dryRun.verb("redrive", "redrove") + " " + group + " records=" + records);
-            if (records == 0) {
-                problem(
-                        "a redrive needs the original records; if retention has deleted them, subscribe the workers to the dead-letter topic");
-            }
+        Fields fields = Fields.of("group", group).with("records", records).with("outcome", dryRun.outcome("redriven"));
+        print(fields, dryRun.verb("redrive", "redrove") + " " + group + " records=" + records);
+        if (records == 0 && !json()) {
+            console.error(
+                    "a redrive needs the original records; if retention has deleted them, subscribe the workers to the dead-letter topic");
         }
     }
 }

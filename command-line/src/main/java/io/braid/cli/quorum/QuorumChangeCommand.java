@@ -3,11 +3,9 @@ package io.braid.cli.quorum;
 import io.braid.broker.config.InvalidValueException;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.DryRun;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import java.util.List;
@@ -16,36 +14,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Base class of the commands that change the quorum with one request and print the outcome. */
-abstract class QuorumChangeCommand extends ConsoleCommand {
-
-    @Mixin
-    private QuorumOptions options = new QuorumOptions();
+abstract class QuorumChangeCommand extends ControllerCommand {
 
     void change(AlterQuorumRequest request, String outcome, String next) throws InterruptedException {
-        AlterQuorumResponse response = options.call(console, client -> client.alter(request));
-        if (options.json()) {
-            console.line(Json.of(Fields.of("controller", request.nodeId())
-                    .with("outcome", outcome)
-                    .with("generation", response.generation())));
-        } else {
-            console.line(outcome + " controller " + request.nodeId() + next);
-        }
+        AlterQuorumResponse response = call(client -> client.alter(request));
+        Fields fields = Fields.of("controller", request.nodeId()).with("outcome", outcome);
+        print(fields.with("generation", response.generation()), outcome + " controller " + request.nodeId() + next);
     }
 
     /** Checks what the active controller checks before it removes a controller, and prints the plan. */
     void planRemoval(int id) throws InterruptedException {
-        List<ControllerImage> controllers =
-                options.call(console, client -> client.status()).controllers();
+        List<ControllerImage> controllers = call(client -> client.status()).controllers();
         if (!controllers.isEmpty() && controllers.stream().noneMatch(controller -> controller.nodeId() == id)) {
             throw CliException.failed("node " + id + " is not a controller of this cluster; see braid quorum status");
         }
         if (controllers.size() <= 1) {
             throw CliException.failed("the only controller cannot be removed; add another one first");
         }
-        console.line(
-                options.json()
-                        ? Json.of(Fields.of("controller", id).with("outcome", "planned"))
-                        : "would remove controller " + id);
+        print(Fields.of("controller", id).with("outcome", "planned"), "would remove controller " + id);
     }
 
     /** Parses {@code id@host:port} or {@code id@host:port:raft-port}. */
@@ -74,8 +60,7 @@ abstract class QuorumChangeCommand extends ConsoleCommand {
     @Command(
             name = "add",
             description = "Add a controller to the quorum. Then start it with an empty metadata directory and with its"
-                    + " own address in controller.quorum.voters.",
-            sortOptions = false)
+                    + " own address in controller.quorum.voters.")
     static final class Add extends QuorumChangeCommand {
 
         @Parameters(
@@ -93,10 +78,7 @@ abstract class QuorumChangeCommand extends ConsoleCommand {
         }
     }
 
-    @Command(
-            name = "remove",
-            description = "Remove a controller from the quorum, whether or not it is running.",
-            sortOptions = false)
+    @Command(name = "remove", description = "Remove a controller from the quorum, whether or not it is running.")
     static final class Remove extends QuorumChangeCommand {
 
         @Parameters(paramLabel = "ID", description = "The controller's node id.")
@@ -118,8 +100,7 @@ abstract class QuorumChangeCommand extends ConsoleCommand {
     @Command(
             name = "replace",
             description = "Allow a controller that lost its disk to rejoin with an empty metadata directory, at the"
-                    + " same or a new address. The controller must not be running.",
-            sortOptions = false)
+                    + " same or a new address. The controller must not be running.")
     static final class Replace extends QuorumChangeCommand {
 
         @Parameters(

@@ -6,13 +6,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "quorum",
         description = "Show the controller quorum, and add, remove or replace controllers.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             QuorumStatusCommand.class,
             QuorumChangeCommand.Add.class,
             QuorumChangeCommand.Remove.class,
             QuorumChangeCommand.Replace.class
         })
-public final class QuorumCommand {
-    private QuorumCommand() {}
-}
+public final class QuorumCommand {}

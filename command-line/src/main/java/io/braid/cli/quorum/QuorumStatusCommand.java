@@ -1,48 +1,36 @@
 package io.braid.cli.quorum;
 
-import io.braid.cli.console.ConsoleCommand;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumStatusResponse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
         name = "status",
         description = "Show the leader, the voters and their lag, the controllers that are expected to join, and"
-                + " the brokers.",
-        sortOptions = false)
-final class QuorumStatusCommand extends ConsoleCommand {
-
-    @Mixin
-    private QuorumOptions options = new QuorumOptions();
+                + " the brokers.")
+final class QuorumStatusCommand extends ControllerCommand {
 
     @Override
     protected void run() throws InterruptedException {
-        QuorumStatusResponse status = options.query(console, client -> client.status());
-        Map<String, Object> quorum = quorum(status);
+        QuorumStatusResponse status = query(client -> client.status());
+        Fields quorum = quorum(status);
         List<Map<String, Object>> voters =
                 status.info().voters().stream().map(v -> voter(status, v)).toList();
         List<Map<String, Object>> expected = status.controllers().stream()
                 .filter(c -> !votes(status.info(), c))
                 .map(QuorumStatusCommand::expected)
                 .toList();
-        List<Map<String, Object>> brokers = new ArrayList<>();
-        for (QuorumInfo.ObserverInfo broker : status.info().observers()) {
-            brokers.add(broker(broker));
-        }
-        if (options.json()) {
-            quorum.put("voters", voters);
-            quorum.put("expected", expected);
-            quorum.put("brokers", brokers);
-            console.line(Json.of(quorum));
+        List<Map<String, Object>> brokers = status.info().observers().stream()
+                .map(QuorumStatusCommand::broker)
+                .toList();
+        if (json()) {
+            print(quorum.with("voters", voters).with("expected", expected).with("brokers", brokers));
         } else {
-            console.line(Fields.text(quorum));
+            print(quorum);
             voters.forEach(voter -> console.line("  voter " + Fields.text(voter)));
             expected.forEach(controller -> console.line("  expected " + Fields.text(controller)));
             brokers.forEach(broker -> console.line("  broker " + Fields.text(broker)));
@@ -50,7 +38,7 @@ final class QuorumStatusCommand extends ConsoleCommand {
         failUnless(status.info().leaderId() >= 0);
     }
 
-    private static Map<String, Object> quorum(QuorumStatusResponse status) {
+    private static Fields quorum(QuorumStatusResponse status) {
         return Fields.of("cluster", status.member().clusterId())
                 .with("leader", status.info().leaderId())
                 .with("epoch", status.info().leaderEpoch())

@@ -6,8 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "quotas",
         description = "Set, list and delete quotas for clients and topic prefixes.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {QuotasSetCommand.class, QuotasListCommand.class, QuotasDeleteCommand.class})
-public final class QuotasCommand {
-    private QuotasCommand() {}
-}
+public final class QuotasCommand {}

@@ -3,6 +3,7 @@ package io.braid.cli.rehearse;
 import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.cli.console.Console;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.cli.console.ExitCode;
 import io.braid.cli.node.NodeLauncher;
 import io.braid.log.disk.DurableFiles;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.ToIntBiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
         name = "rehearse",
         description = "Run a short workload that loads the classes of a node and its clients.",
         hidden = true)
-public final class RehearseCommand implements Callable<Integer> {
+public final class RehearseCommand extends ConsoleCommand {
 
     private static final Pattern KAFKA_ADDRESS = Pattern.compile(" kafka=([^ ,]+)");
     private static final Pattern ADMIN_ADDRESS = Pattern.compile(" admin=([^ ]+):([0-9]+)");
@@ -75,19 +75,17 @@ public final class RehearseCommand implements Callable<Integer> {
             description = "Also put the nodes under load, with 14 MB per round.")
     private int loadRounds;
 
-    private final Console console;
     private final NodeLauncher launcher;
     private final ToIntBiFunction<Console, String[]> commandLine;
 
     /** Creates the command; {@code commandLine} runs another {@code braid} command and returns its exit code. */
-    public RehearseCommand(Console console, NodeLauncher launcher, ToIntBiFunction<Console, String[]> commandLine) {
+    public RehearseCommand(NodeLauncher launcher, ToIntBiFunction<Console, String[]> commandLine) {
         this.commandLine = commandLine;
-        this.console = console;
         this.launcher = launcher;
     }
 
     @Override
-    public Integer call() throws IOException, ConfigException {
+    protected void run() throws IOException, ConfigException {
         Path directory = Files.createTempDirectory("braid-rehearsal");
         try {
             rehearseAlone(directory.resolve("alone"));
@@ -95,7 +93,6 @@ public final class RehearseCommand implements Callable<Integer> {
         } finally {
             DurableFiles.deleteTree(directory);
         }
-        return ExitCode.DONE;
     }
 
     private void rehearseAlone(Path directory) throws IOException, ConfigException {

@@ -96,9 +96,9 @@ abstract class RestoreWatch extends OperatorCommand {
                 .with("bytes", progress.copiedBytes())
                 .with("downloaded", progress.downloadedBytes()));
         flush();
-        progress.examples().forEach(this::problem);
+        progress.examples().forEach(console::error);
         if (!restore.error().isEmpty()) {
-            problem(restore.error());
+            console.error(restore.error());
         }
     }
 }

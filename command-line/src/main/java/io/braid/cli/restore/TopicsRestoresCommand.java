@@ -52,7 +52,7 @@ public final class TopicsRestoresCommand extends RestoreWatch {
         List<Restore> restores = list(client);
         restores.forEach(restore -> show(restore, state(restore)));
         if (restores.isEmpty() && !json()) {
-            text("no restores");
+            console.line("no restores");
         }
     }
 }

@@ -6,8 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "rules",
         description = "Set, list and delete rules, which configure all topics that share a name prefix.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {RulesSetCommand.class, RulesListCommand.class, RulesDeleteCommand.class})
-public final class RulesCommand {
-    private RulesCommand() {}
-}
+public final class RulesCommand {}

@@ -76,7 +76,7 @@ abstract class SchemaFileCommand extends RegistryCommand {
         @Override
         void run(RegistryApi registry) throws IOException {
             Fields version = SchemaLines.summary(registry.send("POST", versionsPath(subject), read()));
-            print(version, Fields.text(version));
+            print(version);
         }
     }
 

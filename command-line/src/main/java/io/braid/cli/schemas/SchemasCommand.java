@@ -6,7 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "schemas",
         description = "Register, compare and import the schemas of the built-in registry.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             SchemasListCommand.class,
             SchemasShowCommand.class,
@@ -18,6 +17,4 @@ import picocli.CommandLine.Command;
             SettingCommand.Mode.class,
             SchemasImportCommand.class
         })
-public final class SchemasCommand {
-    private SchemasCommand() {}
-}
+public final class SchemasCommand {}

@@ -38,7 +38,7 @@ final class SchemasDiffCommand extends RegistryCommand {
         }
         JsonNode before = registry.version(name, from.orElse(String.valueOf(previous)));
         List<String> lines = SchemaLines.diff(lines(before), lines(after));
-        if (options.json()) {
+        if (json()) {
             console.line(Json.of(Fields.of("old", SchemaLines.summary(before))
                     .with("new", SchemaLines.summary(after))
                     .with("lines", lines)));

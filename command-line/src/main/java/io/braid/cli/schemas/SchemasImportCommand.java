@@ -47,7 +47,7 @@ final class SchemasImportCommand extends RegistryCommand {
         try (Progress progress = Progress.ofWork(console, "versions checked")) {
             totals = new RegistryImport(source, target, progress, this::fail, console::error).copy(subjects);
         }
-        print(totals, Fields.text(totals));
+        print(totals);
     }
 
     private List<String> subjects(RegistryApi source) {

@@ -45,6 +45,6 @@ final class SchemasListCommand extends RegistryCommand {
 
     private void printVersion(JsonNode version) {
         Fields summary = SchemaLines.summary(version);
-        printRow(summary, Fields.text(summary));
+        printRow(summary);
     }
 }

@@ -30,7 +30,7 @@ final class SchemasShowCommand extends RegistryCommand {
                 ? registry.version(subject.get(), version)
                 : registry.get((id.get().contains("-") ? "/schemas/guids/" : "/schemas/ids/")
                         + RegistryTransport.segment(id.get()));
-        if (options.json()) {
+        if (json()) {
             console.line(schema.toString());
             return;
         }

@@ -50,7 +50,7 @@ abstract class SettingCommand extends RegistryCommand {
                         registry.get(path + "?defaultToGlobal=true")
                                 .path(responseField)
                                 .asText());
-        print(fields, Fields.text(fields));
+        print(fields);
     }
 
     @Command(

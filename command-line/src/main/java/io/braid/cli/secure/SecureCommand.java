@@ -3,8 +3,7 @@ package io.braid.cli.secure;
 import io.braid.broker.tls.CertificateAuthority;
 import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.console.ExitCode;
+import io.braid.cli.console.ConsoleCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,7 +37,7 @@ import picocli.CommandLine.Parameters;
                     + " certificates for additional nodes. A CA that would expire first is extended. Nothing else changes."
         },
         sortOptions = false)
-public final class SecureCommand implements Callable<Integer> {
+public final class SecureCommand extends ConsoleCommand {
     private static final Duration CA_VALIDITY = Duration.ofDays(3650);
     private static final Duration CERTIFICATE_VALIDITY = Duration.ofDays(825); // some clients reject a longer validity
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
@@ -75,14 +73,8 @@ public final class SecureCommand implements Callable<Integer> {
                     + " balancer. Can be repeated. Default: the names in a node's previous certificate.")
     private List<String> names = new ArrayList<>();
 
-    private final Console console;
-
-    public SecureCommand(Console console) {
-        this.console = console;
-    }
-
     @Override
-    public Integer call() throws IOException, GeneralSecurityException {
+    protected void run() throws IOException, GeneralSecurityException {
         boolean fresh = !Files.exists(directory.resolve("authority.key"));
         if (hosts.isEmpty() && !fresh) {
             hosts.addAll(existingHosts());
@@ -109,7 +101,6 @@ public final class SecureCommand implements Callable<Integer> {
             createNodeFiles(i + 1, hosts.get(i), clients, cluster);
         }
         explain(fresh);
-        return ExitCode.DONE;
     }
 
     private List<String> existingHosts() throws IOException {
@@ -218,7 +209,6 @@ public final class SecureCommand implements Callable<Integer> {
     }
 
     private String configuration(int id, String host, Path at) {
-        String address = host.contains(":") ? "[" + host + "]" : host;
         String voters = hosts.size() == 1
                 ? ""
                 : "controller.quorum.voters="
@@ -252,7 +242,7 @@ public final class SecureCommand implements Callable<Integer> {
                 raft.tls.authority.file=%3$s/cluster-authority.pem
                 """,
                 id,
-                address,
+                bracketed(host),
                 at,
                 voters,
                 webNames.isEmpty() ? "" : "http.host.names=" + webNames + "\n");

@@ -43,12 +43,12 @@ public final class BalancerCommand extends OperatorCommand {
             return;
         }
         print(Fields.of("mode", status.mode()).with("state", status.state()));
-        status.notes().forEach(note -> text("  " + note));
+        status.notes().forEach(note -> console.line("  " + note));
         status.brokers().forEach(broker -> print(broker.fields()));
         for (BalancerStatus.Entry entry : decisions) {
-            text(Instant.ofEpochSecond(entry.timeMs() / 1000) + " " + entry.outcome() + ": "
+            console.line(Instant.ofEpochSecond(entry.timeMs() / 1000) + " " + entry.outcome() + ": "
                     + entry.remedy().action());
-            text("  because " + entry.remedy().reason());
+            console.line("  because " + entry.remedy().reason());
         }
     }
 }

@@ -3,10 +3,10 @@ package io.braid.cli.shards;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
-import io.braid.cli.units.Units;
 import io.braid.controller.balance.Balancer;
 import io.braid.controller.balance.Goal;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,10 +36,8 @@ final class ShardsBalanceCommand extends PlanCommand {
     @Option(
             names = "--sample",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "5",
             description = "With --by rate, measure write rates over SECONDS. Default: 5.")
-    private int sampleSeconds;
+    private Duration sample = Duration.ofSeconds(5);
 
     @Override
     protected void check() {
@@ -50,7 +48,7 @@ final class ShardsBalanceCommand extends PlanCommand {
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
-        ShardView view = ShardView.take(client, goal == Goal.RATE ? Math.max(1, sampleSeconds) * 1000L : 0);
+        ShardView view = ShardView.take(client, goal == Goal.RATE ? Math.max(1000, sample.toMillis()) : 0);
         execute(client, view, Balancer.balance(view.image(), view.loads(), goal, tolerancePercent / 100.0));
     }
 }

@@ -7,8 +7,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "shards",
         description = "List, move and balance shards, and elect their leaders.",
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
         subcommands = {
             ShardsListCommand.class,
             ShardsDescribeCommand.class,
@@ -19,6 +17,4 @@ import picocli.CommandLine.Command;
             ShardsThrottleCommand.class,
             ShardsRestoreCommand.class
         })
-public final class ShardsCommand {
-    private ShardsCommand() {}
-}
+public final class ShardsCommand {}

@@ -3,9 +3,9 @@ package io.braid.cli.shards;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
-import io.braid.cli.units.Units;
 import io.braid.image.ShardImage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -17,18 +17,13 @@ final class ShardsDescribeCommand extends OperatorCommand {
     @Parameters(paramLabel = "SHARD", arity = "1..*", description = "The shard ids, as shown by 'braid shards list'.")
     private List<Integer> ids = new ArrayList<>();
 
-    @Option(
-            names = "--sample",
-            paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "1",
-            description = "Measure write rates over SECONDS. Default: 1.")
-    private int sampleSeconds;
+    @Option(names = "--sample", paramLabel = "SECONDS", description = "Measure write rates over SECONDS. Default: 1.")
+    private Duration sample = Duration.ofSeconds(1);
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
-        ShardView view = ShardView.take(client, Math.max(1, sampleSeconds) * 1000L);
-        view.caveat().ifPresent(this::problem);
+        ShardView view = ShardView.take(client, Math.max(1000, sample.toMillis()));
+        view.caveat().ifPresent(console::error);
         for (ShardImage shard : view.shards(ids)) {
             print(view.line(shard));
         }

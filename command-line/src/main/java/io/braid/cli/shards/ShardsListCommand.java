@@ -3,9 +3,9 @@ package io.braid.cli.shards;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
-import io.braid.cli.units.Units;
 import io.braid.image.ShardImage;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,15 +21,13 @@ final class ShardsListCommand extends OperatorCommand {
     @Option(
             names = "--sample",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "0",
             description = "Measure write rates and the remaining time of moves over SECONDS.")
-    private int sampleSeconds;
+    private Duration sample = Duration.ZERO;
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
-        ShardView view = ShardView.take(client, Math.max(0, sampleSeconds) * 1000L);
-        view.caveat().ifPresent(this::problem);
+        ShardView view = ShardView.take(client, Math.max(0, sample.toMillis()));
+        view.caveat().ifPresent(console::error);
         view.image().shards().stream()
                 .filter(shard -> broker.isEmpty() || shard.replicas().contains(broker.get()))
                 .filter(shard -> !moving || shard.moving())

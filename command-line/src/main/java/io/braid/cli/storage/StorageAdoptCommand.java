@@ -1,11 +1,13 @@
 package io.braid.cli.storage;
 
 import io.braid.broker.operator.StorageAction;
+import io.braid.broker.operator.StorageResponse;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,8 +31,7 @@ final class StorageAdoptCommand extends OperatorCommand {
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
-        print(Fields.of(
-                "adopted",
-                StorageCommand.perform(client, StorageAction.ADOPT, 0).status().url()));
+        StorageResponse response = StorageCommand.perform(client, StorageAction.ADOPT, Duration.ZERO);
+        print(Fields.of("adopted", response.status().url()));
     }
 }

@@ -7,15 +7,13 @@ import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.operator.StoreChecks;
 import io.braid.cli.operator.OperatorClient;
 import java.io.IOException;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 
 /** The {@code braid storage} command group. */
 @Command(
         name = "storage",
         description = "Show, check and repair the object store, and upload pending records.",
-        synopsisSubcommandLabel = "COMMAND",
-        sortOptions = false,
         subcommands = {
             StorageStatusCommand.class,
             StorageUploadCommand.class,
@@ -32,9 +30,9 @@ public final class StorageCommand {
     }
 
     /** Starts an action, and waits for a limited time until its checks and repairs have ended. */
-    static StorageResponse perform(OperatorClient client, StorageAction action, long waitSeconds)
+    static StorageResponse perform(OperatorClient client, StorageAction action, Duration wait)
             throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        long deadlineNs = System.nanoTime() + wait.toNanos();
         StorageResponse response = client.send(new StorageRequest(action), StorageResponse.class);
         if (response.checks().isEmpty() && action != StorageAction.LIST) {
             throw new IOException("the broker's release does not support this command; upgrade all brokers");

@@ -4,11 +4,11 @@ import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StoreChecks;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.ExitCode;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
             "Leaders delete those objects once no restore point needs them."
         })
 final class StorageDiscardCommand extends OperatorCommand {
-    private static final int WAIT_SECONDS = 60;
+    private static final Duration WAIT = Duration.ofSeconds(60);
 
     @Option(names = "--yes", description = "Confirm the change. Required.")
     private boolean yes;
@@ -34,14 +34,15 @@ final class StorageDiscardCommand extends OperatorCommand {
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
-        StorageResponse response = StorageCommand.perform(client, StorageAction.DISCARD, WAIT_SECONDS);
+        StorageResponse response = StorageCommand.perform(client, StorageAction.DISCARD, WAIT);
         int left = response.checks().orElse(StoreChecks.NONE).shards().stream()
                 .mapToInt(StoreChecks.Shard::strandedObjects)
                 .sum();
         print(Fields.of("strandedObjects", left));
-        if (left > 0 || !response.status().complete()) {
-            response.status().problems().forEach(this::problem);
-            exitWith(ExitCode.FAILED);
+        boolean discarded = left == 0 && response.status().complete();
+        if (!discarded) {
+            response.status().problems().forEach(console::error);
         }
+        failUnless(discarded);
     }
 }

@@ -8,9 +8,9 @@ import io.braid.broker.operator.StoreChecks;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
-import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -35,14 +35,12 @@ final class StorageStatusCommand extends OperatorCommand {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "60",
             description = "How long to wait for checks and repairs. Default: 60.")
-    private int waitSeconds;
+    private Duration wait = Duration.ofSeconds(60);
 
     @Override
     protected void check() {
-        if (waitSeconds < 0) {
+        if (wait.isNegative()) {
             throw CliException.usage("--wait must be at least 0");
         }
     }
@@ -50,7 +48,7 @@ final class StorageStatusCommand extends OperatorCommand {
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
         StorageResponse response =
-                StorageCommand.perform(client, verify ? StorageAction.VERIFY : StorageAction.LIST, waitSeconds);
+                StorageCommand.perform(client, verify ? StorageAction.VERIFY : StorageAction.LIST, wait);
         StorageStatus status = response.status();
         StoreChecks checks = response.checks().orElse(StoreChecks.NONE);
         if (status.url().isEmpty()) {
@@ -73,7 +71,7 @@ final class StorageStatusCommand extends OperatorCommand {
                             .with("lastOffset", range.lastOffset())));
         }
         if (checks.running()) {
-            problem("the checks and repairs did not finish within " + waitSeconds
+            console.error("the checks and repairs did not finish within " + wait.toSeconds()
                     + " s, and continue in the background; run braid storage status again");
         }
         failUnless(status.problems().isEmpty() && !checks.running());
@@ -83,8 +81,8 @@ final class StorageStatusCommand extends OperatorCommand {
         print(Fields.of("store", status.url()).with("lastBackup", time(status.lastBackupMs())));
         print(ShardStorage.totals(status.shards()));
         print(Fields.of("erasure", status.erasureState()).with("erasedBy", time(status.erasedByMs())));
-        status.erasure().forEach(step -> text("  by " + time(step.byMs()) + ": " + step.waitingFor()));
-        status.problems().forEach(problem -> text("  problem: " + problem));
+        status.erasure().forEach(step -> console.line("  by " + time(step.byMs()) + ": " + step.waitingFor()));
+        status.problems().forEach(problem -> console.line("  problem: " + problem));
     }
 
     private static String time(long timeMs) {

@@ -5,12 +5,11 @@ import io.braid.broker.operator.StorageStatus;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
-import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,36 +25,34 @@ final class StorageUploadCommand extends OperatorCommand {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "300",
             description = "How long to wait for the uploads; 0 only starts them. Default: 300.")
-    private int waitSeconds;
+    private Duration wait = Duration.ofSeconds(300);
 
     /** The end of each shard's log when its leader first reported. */
     private final Map<Integer, Long> targets = new HashMap<>();
 
     @Override
     protected void check() {
-        if (waitSeconds < 0) {
+        if (wait.isNegative()) {
             throw CliException.usage("--wait must be at least 0");
         }
     }
 
     @Override
     protected void run(OperatorClient client) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        long deadlineNs = System.nanoTime() + wait.toNanos();
         for (int poll = 0; ; poll++) {
             StorageStatus status = StorageCommand.request(
                     client, poll % POLLS_PER_UPLOAD == 0 ? OperatorApis.UPLOAD_SHARDS : OperatorApis.DESCRIBE_STORAGE);
             boolean archived = isArchived(status);
-            if (archived || waitSeconds == 0) {
+            if (archived || wait.isZero()) {
                 print(Fields.of("upload", archived ? "complete" : "started")
                         .with("shards", status.shards().size()));
                 return;
             }
             if (System.nanoTime() - deadlineNs >= 0) {
-                status.problems().forEach(this::problem);
-                fail("the uploads did not finish within " + waitSeconds
+                status.problems().forEach(console::error);
+                fail("the uploads did not finish within " + wait.toSeconds()
                         + " s, and continue in the background; see braid storage status");
                 return;
             }

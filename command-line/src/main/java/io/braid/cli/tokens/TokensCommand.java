@@ -15,7 +15,6 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "tokens",
         description = "Sign tokens for stream.listener, and manage their keys.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {TokensCreateCommand.class, TokensCommand.AddKey.class, TokensCommand.RemoveKey.class})
 public final class TokensCommand {
     private TokensCommand() {}

@@ -5,8 +5,8 @@ import io.braid.broker.token.IssuerKey;
 import io.braid.broker.token.TokenVerifier;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
-import io.braid.cli.units.Units;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +59,8 @@ final class TokensCreateCommand extends ConsoleCommand {
     @Option(
             names = "--expires-in",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
             description = "The lifetime, such as 15m or 30d. Default: 1h.")
-    private int seconds = 3600;
+    private Duration lifetime = Duration.ofHours(1);
 
     @Override
     protected void run() throws IOException {
@@ -74,7 +73,7 @@ final class TokensCreateCommand extends ConsoleCommand {
         claims.put("keys", keys);
         claims.put("groups", groups);
         claims.put("sub", subject);
-        claims.put("exp", nowMs / 1000 + seconds);
+        claims.put("exp", nowMs / 1000 + lifetime.toSeconds());
         claims.values().removeIf(Objects::isNull);
         String token = key.sign(claims);
 

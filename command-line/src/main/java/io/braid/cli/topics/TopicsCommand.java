@@ -8,7 +8,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "topics",
         description = "Create, list, describe, alter, move, trim, delete and restore topics.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             TopicsCreateCommand.class,
             TopicsListCommand.class,
@@ -22,6 +21,4 @@ import picocli.CommandLine.Command;
             TopicsRestoreCommand.class,
             TopicsRestoresCommand.class
         })
-public final class TopicsCommand {
-    private TopicsCommand() {}
-}
+public final class TopicsCommand {}

@@ -9,10 +9,12 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
+import io.braid.cli.console.Progress;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -23,6 +25,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "delete", description = "Delete topics and all their records.")
 final class TopicsDeleteCommand extends ClientCommand {
+    /** The file descriptor of standard input. */
+    private static final int INPUT = 0;
 
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topic names.")
     private List<String> names = new ArrayList<>();
@@ -49,8 +53,7 @@ final class TopicsDeleteCommand extends ClientCommand {
             throw CliException.usage("specify either topic names or --prefix");
         }
         if (prefix != null) {
-            PrefixDeletion deletion = new PrefixDeletion(console, options, prefix);
-            exitWith(dryRun.isSet() ? deletion.plan() : deletion.run(confirmation.isGiven()));
+            deletePrefix();
             return;
         }
         Set<String> topics = new LinkedHashSet<>(names);
@@ -74,6 +77,67 @@ final class TopicsDeleteCommand extends ClientCommand {
                 fail(Failure.ofTopic(topic, e));
             }
         }
+    }
+
+    /** Deletes all non-internal topics with the prefix, after showing their count and asking for confirmation. */
+    private void deletePrefix() {
+        if (prefix.isEmpty()) {
+            throw CliException.usage("--prefix must not be empty: that would delete all topics");
+        }
+        if (dryRun.isSet()) {
+            planPrefix();
+            return;
+        }
+        try (TopicCatalog topics = TopicCatalog.openToDelete(options)) {
+            if (!confirmation.isGiven() && !confirmed(count(topics))) {
+                throw CliException.failed("nothing was deleted");
+            }
+            long deleted;
+            try (Progress progress = Progress.ofWork(console, "topics deleted")) {
+                deleted = topics.delete(prefix, progress, (topic, reason) -> fail(Failure.ofTopic(topic, reason)));
+            }
+            print(Fields.of("deleted", deleted).with("prefix", prefix), "deleted " + topics(deleted));
+        }
+    }
+
+    private void planPrefix() {
+        long[] count = {0};
+        try (TopicCatalog topics = TopicCatalog.open(options)) {
+            topics.list(prefix, topic -> {
+                if (!topic.internal()) {
+                    count[0]++;
+                    report(topic.name(), true);
+                }
+            });
+        }
+        print(Fields.of("planned", count[0]).with("prefix", prefix), "would delete " + topics(count[0]));
+    }
+
+    private long count(TopicCatalog topics) {
+        try (Progress progress = Progress.ofWork(console, "topics found")) {
+            return topics.count(prefix, progress);
+        }
+    }
+
+    private static String topics(long count) {
+        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "topic" : "topics");
+    }
+
+    /**
+     * Asks the user for confirmation.
+     *
+     * @throws CliException if standard input is not a terminal
+     */
+    private boolean confirmed(long count) {
+        if (count == 0) {
+            return true;
+        }
+        String found = topics(count) + " start" + (count == 1 ? "s" : "") + " with " + prefix;
+        if (!Progress.isTerminal(INPUT)) {
+            throw CliException.usage(found + ": pass --yes to delete them and all their records");
+        }
+        String effect = new TopicEffects(options).ofPrefixDeletion(prefix).text();
+        return Confirmation.ask(console, found + ". Delete them and all their records? This " + effect + ".");
     }
 
     private void report(String topic, boolean found) {

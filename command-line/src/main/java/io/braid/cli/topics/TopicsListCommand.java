@@ -21,7 +21,7 @@ final class TopicsListCommand extends ClientCommand {
     protected void run() {
         try (TopicCatalog topics = TopicCatalog.open(options);
                 Progress progress = Progress.ofOutput(console, "topics")) {
-            if (!options.json() && Table.isWanted()) {
+            if (!json() && Table.isWanted()) {
                 topics.summarize(prefix, this::addRow);
                 return;
             }

@@ -44,7 +44,6 @@ final class TopicsTrimCommand extends ClientCommand {
         @Option(
                 names = "--before",
                 paramLabel = "OFFSET",
-                converter = StartOffset.Converter.class,
                 description =
                         "Delete the records before an offset. -N keeps the last N offsets, and latest keeps none.")
         private Optional<StartOffset> offset = Optional.empty();

@@ -6,7 +6,6 @@ import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
-import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.PageApis;
 import io.braid.protocol.page.TopicSum;
@@ -43,13 +42,8 @@ final class TopicsUsageCommand extends ClientCommand {
             description = "The separator between name components. Default: '${DEFAULT-VALUE}'.")
     private String separator;
 
-    @Option(
-            names = "--sample",
-            paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "0",
-            description = "Measure the write rate over SECONDS.")
-    private int sampleSeconds;
+    @Option(names = "--sample", paramLabel = "SECONDS", description = "Measure the write rate over SECONDS.")
+    private Duration interval = Duration.ZERO;
 
     @Override
     protected void run() throws InterruptedException {
@@ -67,9 +61,9 @@ final class TopicsUsageCommand extends ClientCommand {
             }
             Map<String, TopicSum> before = new HashMap<>();
             long beganNs = System.nanoTime();
-            if (sampleSeconds > 0) {
+            if (interval.toSeconds() > 0) {
                 sample(pages, sum -> remember(before, sum));
-                TimeUnit.SECONDS.sleep(sampleSeconds);
+                TimeUnit.SECONDS.sleep(interval.toSeconds());
             }
             double seconds = (System.nanoTime() - beganNs) / 1e9;
             sample(pages, sum -> print(sum, before.getOrDefault(sum.prefix(), sum), seconds));
@@ -96,12 +90,12 @@ final class TopicsUsageCommand extends ClientCommand {
                 .with("partitions", sum.partitions())
                 .with("records", sum.records())
                 .with("bytes", sum.bytes());
-        if (sampleSeconds > 0) {
+        if (interval.toSeconds() > 0) {
             line.put("records-per-second", Math.round(Math.max(0, sum.written() - before.written()) / seconds));
             line.put("bytes-per-second", Math.round(bytesWritten(before, sum) / seconds));
             line.put("rate-is-estimate", !isExact(before, sum));
         }
-        printRow(line, Fields.text(line));
+        printRow(line);
     }
 
     /** Returns whether the samples show no deletion, so that the growth equals the bytes written. */

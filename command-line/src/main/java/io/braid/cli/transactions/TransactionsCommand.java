@@ -6,9 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
         name = "transactions",
         description = "List, describe and abort transactions.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {TransactionsListCommand.class, TransactionsDescribeCommand.class, TransactionsAbortCommand.class
         })
-public final class TransactionsCommand {
-    private TransactionsCommand() {}
-}
+public final class TransactionsCommand {}

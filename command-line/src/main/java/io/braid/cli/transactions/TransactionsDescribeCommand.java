@@ -3,7 +3,6 @@ package io.braid.cli.transactions;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.Failure;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -44,19 +43,15 @@ final class TransactionsDescribeCommand extends ClientCommand {
                 ? Instant.ofEpochMilli(found.transactionStartTimeMs().getAsLong())
                         .toString()
                 : "";
-        if (!options.json()) {
-            console.line(id + " state=" + found.state() + " producer=" + found.producerId() + " epoch="
-                    + found.producerEpoch() + " timeout_ms=" + found.transactionTimeoutMs()
-                    + (started.isEmpty() ? "" : " started=" + started));
-            partitions.forEach(partition -> console.line("  " + partition));
-            return;
-        }
-        console.line(Json.of(Fields.of("transactionalId", id)
+        Fields fields = Fields.of("transactionalId", id)
                 .with("state", found.state().toString())
                 .with("producer", found.producerId())
                 .with("epoch", found.producerEpoch())
                 .with("timeoutMs", found.transactionTimeoutMs())
                 .with("started", started)
-                .with("partitions", partitions)));
+                .with("partitions", partitions);
+        String text = id + " state=" + found.state() + " producer=" + found.producerId() + " epoch="
+                + found.producerEpoch() + " timeout_ms=" + found.transactionTimeoutMs();
+        print(fields, started.isEmpty() ? text : text + " started=" + started, partitions);
     }
 }

@@ -3,16 +3,15 @@ package io.braid.cli.transactions;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.CliException;
-import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.PageApis;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -35,31 +34,27 @@ final class TransactionsListCommand extends ClientCommand {
     @Option(
             names = "--open-for",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
             description = "Only ids whose latest transaction started more than SECONDS ago. Accepts units, as in 10m.")
-    private int openForS = -1;
+    private Duration openFor = Duration.ofMillis(-1);
 
     @Override
     protected void run() throws InterruptedException, ExecutionException {
         Set<TransactionState> wanted = states();
-        if (PageClient.list(options, PageApis.TRANSACTIONS, pages -> print(pages, wanted))) {
+        long minOpenMs = Math.max(-1, openFor.toMillis());
+        if (PageClient.list(options, PageApis.TRANSACTIONS, pages -> print(pages, wanted, minOpenMs))) {
             return;
         }
-        ListTransactionsOptions filter = new ListTransactionsOptions().filterStates(wanted);
-        if (openForS >= 0) {
-            filter.filterOnDuration(openForS * 1000L);
-        }
-        Admin admin = connect();
-        List<TransactionListing> found = admin.listTransactions(filter).all().get().stream()
+        ListTransactionsOptions filter =
+                new ListTransactionsOptions().filterStates(wanted).filterOnDuration(minOpenMs);
+        connect().listTransactions(filter).all().get().stream()
                 .sorted(Comparator.comparing(TransactionListing::transactionalId))
-                .toList();
-        found.forEach(this::print);
+                .forEach(this::print);
     }
 
-    private void print(PageClient pages, Set<TransactionState> wanted) {
+    private void print(PageClient pages, Set<TransactionState> wanted, long minOpenMs) {
         List<String> names = wanted.stream().map(TransactionState::toString).toList();
         pages.merge(
-                (broker, after) -> broker.transactions(names, openForS < 0 ? -1 : openForS * 1000L, after),
+                (broker, after) -> broker.transactions(names, minOpenMs, after),
                 Comparator.comparing(ListTransactionsResponseData.TransactionState::transactionalId),
                 one -> print(new TransactionListing(
                         one.transactionalId(), one.producerId(), TransactionState.parse(one.transactionState()))));

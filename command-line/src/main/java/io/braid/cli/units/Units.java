@@ -3,6 +3,7 @@ package io.braid.cli.units;
 import io.braid.broker.config.Quantities;
 import io.braid.cli.console.CliException;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -59,17 +60,17 @@ public final class Units {
         return plain;
     }
 
-    /** Converts a number of seconds, or a duration with a unit. */
-    public static final class Seconds implements ITypeConverter<Integer> {
+    /** Converts a number of seconds, or a duration with a unit. Every option of the type {@link Duration} uses it. */
+    public static final class Seconds implements ITypeConverter<Duration> {
         @Override
-        public Integer convert(String text) {
+        public Duration convert(String text) {
             long seconds = text.matches("[-+]?\\d{1,18}")
                     ? Long.parseLong(text)
                     : Units.convert(text, duration -> Quantities.duration(duration, TimeUnit.SECONDS));
             if (seconds != (int) seconds) {
                 throw new TypeConversionException("must be smaller");
             }
-            return (int) seconds;
+            return Duration.ofSeconds(seconds);
         }
     }
 

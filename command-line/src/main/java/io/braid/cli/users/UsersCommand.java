@@ -6,8 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "users",
         description = "Set passwords, and list and delete users.",
-        synopsisSubcommandLabel = "COMMAND",
         subcommands = {UsersSetCommand.class, UsersListCommand.class, UsersDeleteCommand.class})
-public final class UsersCommand {
-    private UsersCommand() {}
-}
+public final class UsersCommand {}

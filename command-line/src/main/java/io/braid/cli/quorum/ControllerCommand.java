@@ -4,8 +4,7 @@ import io.braid.broker.config.HostPort;
 import io.braid.cli.connection.Endpoint;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Console;
-import io.braid.cli.units.Units;
+import io.braid.cli.console.ConsoleCommand;
 import io.braid.client.network.ClientSecurity;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.MutualTls;
@@ -22,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The connection and output options of a quorum command; a picocli mixin. */
-final class QuorumOptions {
+/** Base class of the commands that connect to the controllers. */
+@Command(sortOptions = false)
+abstract class ControllerCommand extends ConsoleCommand {
 
     @Option(
             names = {"--controller", "--bootstrap-controller"},
@@ -39,10 +40,8 @@ final class QuorumOptions {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            converter = Units.Seconds.class,
-            defaultValue = "10",
             description = "How long to search for the active controller. Default: 10.")
-    private int timeoutSeconds;
+    private Duration timeout = Duration.ofSeconds(10);
 
     @Option(
             names = "--tls-key",
@@ -66,7 +65,8 @@ final class QuorumOptions {
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean json;
 
-    boolean json() {
+    @Override
+    protected final boolean json() {
         return json;
     }
 
@@ -81,32 +81,31 @@ final class QuorumOptions {
      *
      * @throws CliException if the controllers reject a request or do not respond
      */
-    <T> T call(Console console, Work<T> work) throws InterruptedException {
+    <T> T call(Work<T> work) throws InterruptedException {
         return connectAndRun(
-                console, Endpoint.CONTROLLERS.resolve(controller, Map.of(), security.source(), System.getenv()), work);
+                Endpoint.CONTROLLERS.resolve(controller, Map.of(), security.source(), System.getenv()), work);
     }
 
     /**
      * Runs work that changes nothing. If the configuration names only brokers, it reaches the local controller with a warning,
      * because that controller may belong to another cluster.
      */
-    <T> T query(Console console, Work<T> work) throws InterruptedException {
+    <T> T query(Work<T> work) throws InterruptedException {
         List<HostPort> controllers = Endpoint.CONTROLLERS.resolve(
                 controller,
                 Map.of(),
                 security.source(),
                 System.getenv(),
                 problem -> console.error("querying the local controller, because " + problem));
-        return connectAndRun(console, controllers, work);
+        return connectAndRun(controllers, work);
     }
 
-    private <T> T connectAndRun(Console console, List<HostPort> controllers, Work<T> work) throws InterruptedException {
+    private <T> T connectAndRun(List<HostPort> controllers, Work<T> work) throws InterruptedException {
         HostPort at = address(controllers);
         security.warnOfConflict(console);
         security.warnOfUnused(console);
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        try (QuorumClient client =
-                new QuorumClient(at.host(), at.port(), group, Duration.ofSeconds(timeoutSeconds), connect())) {
+        try (QuorumClient client = new QuorumClient(at.host(), at.port(), group, timeout, connect())) {
             return work.with(client);
         } catch (IOException e) {
             throw CliException.failed(e.getMessage(), e);
@@ -129,13 +128,13 @@ final class QuorumOptions {
     }
 
     private HostPort address(List<HostPort> controllers) {
-        if (timeoutSeconds < 1) {
+        if (timeout.toSeconds() < 1) {
             throw CliException.usage("--timeout must be at least 1");
         }
         // Any controller leads to the active one. The last address is not probed, so that the client reports the
         // failure.
         return controllers.subList(0, controllers.size() - 1).stream()
-                .filter(QuorumOptions::isReachable)
+                .filter(ControllerCommand::isReachable)
                 .findFirst()
                 .orElse(controllers.get(controllers.size() - 1));
     }
