@@ -36,13 +36,11 @@ public final class BackupCommand {
 
     private BackupCommand() {}
 
-    private static List<BackupResponse.Point> request(OperatorClient client, short api, String pointId)
-            throws IOException, InterruptedException {
+    private static List<BackupResponse.Point> request(OperatorClient client, short api, String pointId) {
         return request(client, new BackupRequest(api, pointId));
     }
 
-    static List<BackupResponse.Point> request(OperatorClient client, BackupRequest request)
-            throws IOException, InterruptedException {
+    static List<BackupResponse.Point> request(OperatorClient client, BackupRequest request) {
         return client.sendOnce(request, BackupResponse.class, MAX_WAIT).points();
     }
 
@@ -78,7 +76,7 @@ public final class BackupCommand {
         private boolean quick;
 
         @Override
-        protected void run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) {
             BackupResponse.Point point =
                     request(client, OperatorApis.CREATE_BACKUP, "").get(0);
             if (!quick) {
@@ -99,7 +97,7 @@ public final class BackupCommand {
         }
 
         @Override
-        protected void run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) {
             show(request(client, OperatorApis.LIST_BACKUPS, ""));
         }
 
@@ -127,7 +125,7 @@ public final class BackupCommand {
         }
 
         @Override
-        protected void run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) {
             show(request(client, OperatorApis.VERIFY_BACKUP, pointId).get(0));
         }
 

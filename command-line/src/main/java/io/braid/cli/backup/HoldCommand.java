@@ -33,7 +33,7 @@ abstract class HoldCommand extends PointsCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         BackupCommand.request(client, request(name)).forEach(this::show);
     }
 

@@ -15,7 +15,7 @@ final class BrokerLines {
     private final List<Integer> unreachable;
 
     /** An active controller fences failed brokers, so its verdict applies even if this machine cannot reach a broker. */
-    BrokerLines(OperatorClient client, ShardView view) throws InterruptedException {
+    BrokerLines(OperatorClient client, ShardView view) {
         this.view = view;
         List<Integer> silent = view.silentBrokers();
         unreachable = silent.isEmpty() || client.quorum().leader() >= 0 ? List.of() : silent;

@@ -4,12 +4,12 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
+import io.braid.cli.operator.OperatorException;
 import io.braid.controller.Command.CordonBroker;
 import io.braid.controller.Command.UnregisterBroker;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,8 +20,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
     @Parameters(paramLabel = "ID", description = "The broker id.")
     int id;
 
-    void submit(OperatorClient client, io.braid.controller.Command command, String outcome)
-            throws IOException, InterruptedException {
+    void submit(OperatorClient client, io.braid.controller.Command command, String outcome) {
         client.submit(command);
         printOutcome(outcome, Fields.of("broker", id), "broker " + id);
     }
@@ -32,7 +31,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
                     + " its current replicas.")
     static final class Cordon extends BrokersChangeCommand {
         @Override
-        protected void run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) {
             submit(client, new CordonBroker(id, true), "cordoned");
         }
     }
@@ -40,7 +39,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
     @Command(name = "uncordon", description = "Allow replicas to be assigned to a cordoned broker again.")
     static final class Uncordon extends BrokersChangeCommand {
         @Override
-        protected void run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) {
             submit(client, new CordonBroker(id, false), "uncordoned");
         }
     }
@@ -53,7 +52,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
         private DryRun dryRun = new DryRun();
 
         @Override
-        protected void run(OperatorClient client) throws IOException, InterruptedException {
+        protected void run(OperatorClient client) {
             if (dryRun.isSet()) {
                 obstacle(client.describe("").image()).ifPresent(problem -> {
                     throw CliException.failed(problem);
@@ -63,7 +62,7 @@ abstract class BrokersChangeCommand extends OperatorCommand {
             }
             try {
                 submit(client, new UnregisterBroker(id), "removed");
-            } catch (IOException e) {
+            } catch (OperatorException e) {
                 throw CliException.failed(obstacle(client.describe("").image()).orElseThrow(() -> e), e);
             }
         }

@@ -5,7 +5,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
 import io.braid.image.BrokerImage;
-import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,7 +15,7 @@ final class BrokersDescribeCommand extends OperatorCommand {
     private int id;
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         ShardView view = ShardView.take(client, 0);
         view.caveat().ifPresent(console::error);
         BrokerImage broker =

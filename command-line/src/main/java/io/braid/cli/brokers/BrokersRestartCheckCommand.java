@@ -4,7 +4,6 @@ import io.braid.broker.operator.RestartCheck;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -19,7 +18,7 @@ final class BrokersRestartCheckCommand extends OperatorCommand {
     private int id;
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         List<RestartCheck.Reason> reasons = client.restartCheck(id);
         if (json()) {
             print(Fields.of("broker", id)

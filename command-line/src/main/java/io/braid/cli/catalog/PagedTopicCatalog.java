@@ -23,7 +23,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
@@ -288,7 +287,7 @@ final class PagedTopicCatalog implements TopicCatalog {
             DeletePrefixResponse page = PageClient.await(
                     pages.anyBroker("a page").request(request, PageApis.VERSION, DeletePrefixResponse.class));
             if (page.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
-                KafkaFutures.pause(1, TimeUnit.SECONDS);
+                KafkaFutures.pause(1000);
                 continue;
             }
             deleted += page.deleted();

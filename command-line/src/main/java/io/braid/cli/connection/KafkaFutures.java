@@ -3,7 +3,6 @@ package io.braid.cli.connection;
 import io.braid.cli.console.Failure;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.InterruptException;
 
 /** Waits for futures and between retries. An interrupt throws Kafka's {@link InterruptException}. */
@@ -22,9 +21,9 @@ public final class KafkaFutures {
         }
     }
 
-    public static void pause(long time, TimeUnit unit) {
+    public static void pause(long ms) {
         try {
-            unit.sleep(time);
+            Thread.sleep(ms);
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -103,7 +102,7 @@ final class KeyHistoryReader {
                 break;
             }
             if (!page.more() && left > 0) {
-                KafkaFutures.pause(POLL_MS, TimeUnit.MILLISECONDS);
+                KafkaFutures.pause(POLL_MS);
             }
             Map<Integer, Long> next = new HashMap<>(page.next().offsets());
             ended.forEach(partition -> next.put(partition, Long.MAX_VALUE));

@@ -149,7 +149,7 @@ final class TopicReader {
             }
             long tookNs = System.nanoTime() - beganNs;
             if (!readNewRecords(0, partitions.size(), false)) {
-                KafkaFutures.pause(tookNs, TimeUnit.NANOSECONDS); // limits the load on the brokers
+                KafkaFutures.pause(TimeUnit.NANOSECONDS.toMillis(tookNs)); // limits the load on the brokers
             }
         }
     }

@@ -9,7 +9,6 @@ import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.protocol.text.KeyText;
-import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -73,7 +72,7 @@ public final class EraseCommand extends ReceiptCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         EraseResponse plan = client.send(request(true), EraseResponse.class);
         plan.warnings().forEach(warning -> console.error("warning: " + warning));
         if (dryRun.isSet()) {

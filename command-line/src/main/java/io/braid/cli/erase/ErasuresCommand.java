@@ -3,11 +3,8 @@ package io.braid.cli.erase;
 import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.AlterErasuresRequest.Action;
 import io.braid.broker.operator.ErasuresResponse;
-import io.braid.broker.operator.ListErasuresRequest;
-import io.braid.broker.operator.Receipts;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
-import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -52,7 +49,7 @@ public final class ErasuresCommand extends ReceiptCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         if (cancel || start || allowReads || location.isPresent()) {
             Action action =
                     cancel ? Action.CANCEL : start ? Action.START : allowReads ? Action.ALLOW_READS : Action.ABANDON;
@@ -65,18 +62,11 @@ public final class ErasuresCommand extends ReceiptCommand {
         }
     }
 
-    private void list(OperatorClient client) throws IOException, InterruptedException {
+    private void list(OperatorClient client) {
         long nowMs = System.currentTimeMillis();
-        String after = "";
-        do {
-            ErasuresResponse page = client.send(new ListErasuresRequest("", after, PAGE), ErasuresResponse.class);
-            if (after.isEmpty() && page.receipts().isEmpty() && !json()) {
-                console.line("no erasures");
-            }
-            page.receipts()
-                    .forEach(erasure ->
-                            printRow(json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs)));
-            after = page.next();
-        } while (!after.isEmpty());
+        int count = client.forEachErasure(PAGE, erasure -> printRow(fields(erasure, nowMs)));
+        if (count == 0 && !json()) {
+            console.line("no erasures");
+        }
     }
 }

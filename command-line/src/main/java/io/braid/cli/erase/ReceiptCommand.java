@@ -3,10 +3,11 @@ package io.braid.cli.erase;
 import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.Receipts;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.image.Erasure;
-import java.io.IOException;
+import io.braid.protocol.json.Fields;
 import picocli.CommandLine.Option;
 
 /** Base class of the commands that print a receipt. */
@@ -18,24 +19,24 @@ abstract class ReceiptCommand extends OperatorCommand {
             description = "Wait until the erasure has ended or is overdue. Exits with 1 unless it is complete.")
     boolean waits;
 
-    static Erasure fetch(OperatorClient client, String id) throws IOException, InterruptedException {
+    static Erasure fetch(OperatorClient client, String id) {
         return client.send(new ListErasuresRequest(id, "", 1), ErasuresResponse.class)
                 .receipts()
                 .get(0);
     }
 
-    void show(OperatorClient client, Erasure known) throws IOException, InterruptedException {
+    void show(OperatorClient client, Erasure known) {
         Erasure erasure = known;
         String id = known.request().name();
         if (waits && !known.isFinished()) {
             console.error("waiting for erasure " + id + ", which continues if you interrupt this command");
         }
         while (waits && !erasure.isFinished() && !Receipts.isOverdue(erasure, System.currentTimeMillis())) {
-            Thread.sleep(POLL_MS);
+            KafkaFutures.pause(POLL_MS);
             erasure = fetch(client, id);
         }
         long nowMs = System.currentTimeMillis();
-        print(json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs));
+        print(fields(erasure, nowMs));
         if (!json()) {
             erasure.steps()
                     .forEach(step -> console.line("  " + step.location() + ": " + Receipts.state(step)
@@ -44,5 +45,9 @@ abstract class ReceiptCommand extends OperatorCommand {
             console.line("  out of Braid's reach: " + Receipts.OUT_OF_REACH);
         }
         failUnless(!waits || Receipts.state(erasure, nowMs).equals("complete"));
+    }
+
+    Fields fields(Erasure erasure, long nowMs) {
+        return json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs);
     }
 }

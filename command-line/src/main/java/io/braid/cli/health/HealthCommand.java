@@ -9,7 +9,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,7 +27,7 @@ public final class HealthCommand extends OperatorCommand {
     private boolean strict;
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         DescribeShardsResponse cluster = client.describe("");
         ClusterImage image = cluster.image();
         Map<Integer, DescribeHealthResponse> reports = client.health(cluster);

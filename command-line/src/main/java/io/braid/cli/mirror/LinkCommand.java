@@ -4,7 +4,6 @@ import io.braid.broker.operator.AlterMirrorRequest;
 import io.braid.broker.operator.AlterMirrorResponse;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
-import java.io.IOException;
 import picocli.CommandLine.Parameters;
 
 /** Base class of the commands that act on one link. */
@@ -21,8 +20,7 @@ abstract class LinkCommand extends TargetCommand {
     }
 
     /** Sends a change, and prints the broker's warnings. */
-    final AlterMirrorResponse alter(OperatorClient client, AlterMirrorRequest request)
-            throws IOException, InterruptedException {
+    final AlterMirrorResponse alter(OperatorClient client, AlterMirrorRequest request) {
         AlterMirrorResponse response = client.send(request, AlterMirrorResponse.class);
         response.warnings().forEach(console::error);
         return response;

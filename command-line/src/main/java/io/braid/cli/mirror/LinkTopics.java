@@ -15,7 +15,6 @@ import io.braid.cli.mirror.verify.Verification;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.image.MirrorState;
 import io.braid.image.TopicScope;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.InterruptException;
 
 /**
  * Feeds a verification with the topics of a link. It merges the source's list with the link's, both in name order, so
@@ -137,13 +135,7 @@ final class LinkTopics {
     }
 
     private MirrorTopicsResponse page(TopicScope within, String after) {
-        try {
-            return client.send(new MirrorTopicsRequest(link.name(), within, after), MirrorTopicsResponse.class);
-        } catch (IOException e) {
-            throw CliException.failed(e.getMessage(), e);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
+        return client.send(new MirrorTopicsRequest(link.name(), within, after), MirrorTopicsResponse.class);
     }
 
     private void add(Topic copy) {

@@ -43,7 +43,7 @@ final class MirrorAlterCommand extends LinkCommand {
     private DryRun dryRun = new DryRun();
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         if (allTopics && !prefixes.isEmpty()) {
             throw CliException.usage("specify --prefix or --all-topics, not both");
         }

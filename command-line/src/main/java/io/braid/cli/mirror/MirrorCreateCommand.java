@@ -51,7 +51,7 @@ final class MirrorCreateCommand extends LinkCommand {
     }
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         String addresses = source.addresses();
         AlterMirrorRequest request =
                 AlterMirrorRequest.create(link, addresses, source.settings(console, addresses), prefixes, rate);

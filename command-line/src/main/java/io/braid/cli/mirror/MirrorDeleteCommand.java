@@ -15,7 +15,7 @@ final class MirrorDeleteCommand extends LinkCommand {
     private DryRun dryRun = new DryRun();
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         call(client -> {
             if (dryRun.isSet()) {
                 MirrorStatus.TopicCounts topics = client.mirror(link, 0).topics();

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 final class MirrorListCommand extends TargetCommand {
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         call(client -> client.mirrors().forEach(link -> printRow(StatusLines.summary(link))));
     }
 }

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 /** Pauses or resumes a link. */
 abstract class MirrorPauseCommand extends LinkCommand {
 
-    void change(AlterMirrorRequest request, String outcome) throws InterruptedException {
+    void change(AlterMirrorRequest request, String outcome) {
         call(client -> alter(client, request));
         printOutcome(outcome, Fields.of("link", link), "link " + link);
     }
@@ -20,7 +20,7 @@ abstract class MirrorPauseCommand extends LinkCommand {
             })
     static final class Pause extends MirrorPauseCommand {
         @Override
-        protected void run() throws InterruptedException {
+        protected void run() {
             change(AlterMirrorRequest.pause(link), "paused");
         }
     }
@@ -28,7 +28,7 @@ abstract class MirrorPauseCommand extends LinkCommand {
     @Command(name = "resume", description = "Continue copying after a pause.")
     static final class Resume extends MirrorPauseCommand {
         @Override
-        protected void run() throws InterruptedException {
+        protected void run() {
             change(AlterMirrorRequest.resume(link), "resumed");
         }
     }

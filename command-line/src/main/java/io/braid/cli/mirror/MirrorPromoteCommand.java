@@ -2,12 +2,13 @@ package io.braid.cli.mirror;
 
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorException;
 import io.braid.image.Promotion;
 import io.braid.image.TopicScope;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,7 @@ final class MirrorPromoteCommand extends LinkCommand {
     private long shownNs = System.nanoTime();
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         TopicScope scope = topics.scope();
         if (timeout.toSeconds() < 1) {
             throw CliException.usage("--timeout must be at least 1");
@@ -83,7 +84,7 @@ final class MirrorPromoteCommand extends LinkCommand {
                 return;
             } catch (CliException e) {
                 // The promotion survives the failure of a broker, so the command connects again.
-                if (promotionId == 0 || !(e.getCause() instanceof IOException)) {
+                if (promotionId == 0 || !(e.getCause() instanceof OperatorException)) {
                     throw e;
                 }
                 awaitNextPoll("promoting " + ScopeOptions.describe(scope) + ": " + e.getMessage());
@@ -91,7 +92,7 @@ final class MirrorPromoteCommand extends LinkCommand {
         }
     }
 
-    private void promote(OperatorClient client, TopicScope scope) throws IOException, InterruptedException {
+    private void promote(OperatorClient client, TopicScope scope) {
         if (promotionId == 0) {
             StatusLines.driver(client.mirror(link, 0)).notes().forEach(note -> console.error(StatusLines.text(note)));
             promotionId = alter(client, AlterMirrorRequest.promote(link, scope, force))
@@ -120,7 +121,7 @@ final class MirrorPromoteCommand extends LinkCommand {
         throw CliException.failed("the promotion was canceled or replaced; see braid mirror status " + link);
     }
 
-    private void awaitNextPoll(String progress) throws InterruptedException {
+    private void awaitNextPoll(String progress) {
         long nowNs = System.nanoTime();
         if (nowNs - deadlineNs >= 0) {
             throw CliException.failed("timed out while " + (progress.isEmpty() ? "promoting" : progress)
@@ -131,7 +132,7 @@ final class MirrorPromoteCommand extends LinkCommand {
             shown = progress;
             shownNs = nowNs;
         }
-        Thread.sleep(POLL_MS);
+        KafkaFutures.pause(POLL_MS);
     }
 
     private void print(String outcome, String text, List<String> report) {

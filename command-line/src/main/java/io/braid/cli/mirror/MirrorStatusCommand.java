@@ -22,7 +22,7 @@ final class MirrorStatusCommand extends LinkCommand {
     private int partitions = 20;
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         if (partitions < 0 || partitions > DescribeMirrorsRequest.MAX_PARTITIONS) {
             throw CliException.usage("--partitions must be from 0 to " + DescribeMirrorsRequest.MAX_PARTITIONS);
         }

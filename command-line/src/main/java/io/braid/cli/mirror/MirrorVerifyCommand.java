@@ -39,7 +39,7 @@ final class MirrorVerifyCommand extends LinkCommand {
     private Duration maxWait = Duration.ofSeconds(30);
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         TopicScope scope = topics.scope();
         if (maxWait.isNegative()) {
             throw CliException.usage("--wait must not be negative");

@@ -6,9 +6,11 @@ import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.Console;
 import io.braid.cli.console.ConsoleCommand;
+import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorSession;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,7 +71,7 @@ abstract class TargetCommand extends ConsoleCommand {
     }
 
     /** Connects to the cluster and runs the work. */
-    final void call(OperatorSession.Work work) throws InterruptedException {
+    final void call(Consumer<OperatorClient> work) {
         new OperatorSession(target.bootstrap, security()).call(console, TIMEOUT, work);
     }
 

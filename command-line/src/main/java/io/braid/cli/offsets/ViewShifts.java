@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -61,7 +60,7 @@ public final class ViewShifts {
                     throw e;
                 }
                 cluster.refresh();
-                KafkaFutures.pause(RETRY_MS, TimeUnit.MILLISECONDS);
+                KafkaFutures.pause(RETRY_MS);
             }
         }
         return shifts.shifted;

@@ -11,6 +11,8 @@ import io.braid.broker.operator.DescribeMirrorsRequest;
 import io.braid.broker.operator.DescribeMirrorsResponse;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.DescribeShardsResponse;
+import io.braid.broker.operator.ErasuresResponse;
+import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.operator.RestartCheck;
@@ -30,6 +32,7 @@ import io.braid.controller.RequestId;
 import io.braid.controller.balance.BalancerStatus;
 import io.braid.image.BrokerImage;
 import io.braid.image.Endpoint;
+import io.braid.image.Erasure;
 import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
@@ -41,7 +44,6 @@ import io.braid.quorum.message.SubmitCommandResponse;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -51,13 +53,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** A client for the operator API of brokers. Confined to one thread; methods block. */
+/** A client for the operator API of brokers. Confined to one thread. Methods block, and throw an {@link OperatorException} if a request fails. */
 public final class OperatorClient implements AutoCloseable {
     /** The operator APIs, and the Kafka APIs that authenticate and check the quorum. */
     private static final ApiCatalog APIS = OperatorApis.addTo(ApiCatalog.builder())
@@ -71,7 +75,7 @@ public final class OperatorClient implements AutoCloseable {
     /** The first version of DescribeQuorum that has the time of each voter's last response. */
     private static final short QUORUM_VERSION = 1;
 
-    private final EventLoopGroup group;
+    private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Duration timeout;
     private final ClientSecurity security;
     private final List<HostPort> brokers;
@@ -79,42 +83,34 @@ public final class OperatorClient implements AutoCloseable {
     private ProtocolClient current;
     private final Map<Endpoint, ReconnectingLink> byBroker = new HashMap<>();
 
-    private OperatorClient(EventLoopGroup group, Duration timeout, ClientSecurity security, List<HostPort> brokers) {
-        this.security = security;
-        this.group = group;
-        this.timeout = timeout;
-        this.brokers = List.copyOf(brokers);
-    }
-
     /**
      * Connects to the first reachable broker.
      *
-     * @throws IOException with a one-line message if no broker is reachable
+     * @throws OperatorException with a one-line message if no broker is reachable
      */
-    public static OperatorClient connect(List<HostPort> brokers, Duration timeout, ClientSecurity security)
-            throws IOException, InterruptedException {
-        EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        OperatorClient client = new OperatorClient(group, timeout, security, brokers);
+    public OperatorClient(List<HostPort> brokers, Duration timeout, ClientSecurity security) {
+        this.brokers = List.copyOf(brokers);
+        this.timeout = timeout;
+        this.security = security;
         try {
-            client.connectToNext();
-            return client;
-        } catch (IOException e) {
-            shutDown(group);
+            connectToNext();
+        } catch (OperatorException e) {
+            shutDown();
             throw e;
         }
     }
 
-    private void connectToNext() throws IOException, InterruptedException {
-        IOException problem = new IOException("no broker is specified");
+    private void connectToNext() {
+        OperatorException problem = new OperatorException("no broker is specified");
         for (int tries = 0; tries < brokers.size(); tries++) {
             HostPort broker = brokers.get(next);
             next = (next + 1) % brokers.size();
             try {
                 current = await(connect(broker.host(), broker.port()), timeout.multipliedBy(2)); // connect, log in
                 return;
-            } catch (IOException e) {
+            } catch (OperatorException e) {
                 // The network layer appends the address, which the message already contains.
-                problem = new IOException(e.getMessage().replaceFirst(": /[^ ]*$", ""), e);
+                problem = new OperatorException(e.getMessage().replaceFirst(": /[^ ]*$", ""), e);
             }
         }
         throw problem;
@@ -134,7 +130,7 @@ public final class OperatorClient implements AutoCloseable {
                 .thenApply(done -> client)
                 .exceptionallyCompose(failure -> {
                     client.close();
-                    return CompletableFuture.failedFuture(new IOException(
+                    return CompletableFuture.failedFuture(new OperatorException(
                             host + ":" + port + ": " + Failure.oneLine(failure), Failure.root(failure)));
                 });
     }
@@ -144,12 +140,12 @@ public final class OperatorClient implements AutoCloseable {
      *
      * @param topic a topic for which the response also lists its pools and the topics in them, or "" for none
      */
-    public DescribeShardsResponse describe(String topic) throws IOException, InterruptedException {
+    public DescribeShardsResponse describe(String topic) {
         return send(new DescribeShardsRequest(topic), DescribeShardsResponse.class);
     }
 
     /** Returns the status of each replica. Omits fenced and unresponsive brokers. */
-    ReplicaStatuses stats(DescribeShardsResponse cluster) throws IOException, InterruptedException {
+    ReplicaStatuses stats(DescribeShardsResponse cluster) {
         Map<Integer, ShardStatsResponse> stats = new TreeMap<>();
         for (BrokerImage broker : cluster.image().brokers()) {
             try {
@@ -161,7 +157,7 @@ public final class OperatorClient implements AutoCloseable {
                         stats.put(broker.id(), response);
                     }
                 }
-            } catch (IOException e) {
+            } catch (OperatorException e) {
                 // The broker may have just stopped, so its replicas are shown as unknown.
             }
         }
@@ -172,7 +168,7 @@ public final class OperatorClient implements AutoCloseable {
      * Returns the health report of each running broker, which has an error if the broker does not respond. Omits the
      * brokers of older releases.
      */
-    public Map<Integer, DescribeHealthResponse> health(DescribeShardsResponse cluster) throws InterruptedException {
+    public Map<Integer, DescribeHealthResponse> health(DescribeShardsResponse cluster) {
         Map<Integer, DescribeHealthResponse> reports = new TreeMap<>();
         for (BrokerImage broker : cluster.image().brokers()) {
             boolean supported = cluster.image().metadataVersion() >= MetadataVersion.HEALTH_CHECKS
@@ -182,15 +178,10 @@ public final class OperatorClient implements AutoCloseable {
                                             && range.max() >= MetadataVersion.HEALTH_CHECKS));
             try {
                 if (supported && isReachable(cluster, broker)) {
-                    reports.put(
-                            broker.id(),
-                            requestFrom(
-                                    cluster,
-                                    broker,
-                                    new DescribeHealthRequest(broker.id()),
-                                    DescribeHealthResponse.class));
+                    ApiMessage request = new DescribeHealthRequest(broker.id());
+                    reports.put(broker.id(), requestFrom(cluster, broker, request, DescribeHealthResponse.class));
                 }
-            } catch (IOException e) {
+            } catch (OperatorException e) {
                 reports.put(broker.id(), new DescribeHealthResponse(Errors.BROKER_NOT_AVAILABLE, e.getMessage()));
             }
         }
@@ -198,12 +189,12 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /** Returns the state of the quorum, which is unknown if no controller responds. */
-    public QuorumState quorum() throws InterruptedException {
+    public QuorumState quorum() {
         RequestSender broker = (request, version) -> current.send(request.apiKey(), (short) version, request, timeout);
         try {
             QuorumState state = await(QuorumState.query(broker, QUORUM_VERSION), timeout);
             return state.partition().errorCode() == Errors.NONE.code() ? state : QuorumState.unknown();
-        } catch (IOException e) {
+        } catch (OperatorException e) {
             return QuorumState.unknown();
         }
     }
@@ -219,10 +210,9 @@ public final class OperatorClient implements AutoCloseable {
 
     /** Sends a request to one broker, or to the gateway, which forwards it to the broker that the request names. */
     private <T extends OperatorResponse> T requestFrom(
-            DescribeShardsResponse cluster, BrokerImage broker, ApiMessage request, Class<T> type)
-            throws IOException, InterruptedException {
+            DescribeShardsResponse cluster, BrokerImage broker, ApiMessage request, Class<T> type) {
         if (isGateway(cluster)) {
-            return checked(request(request, type));
+            return send(request, type);
         }
         ReconnectingLink link = byBroker.computeIfAbsent(
                 broker.endpoint(cluster.listener()).orElseThrow(),
@@ -232,12 +222,12 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /** Returns the reasons why a broker cannot be stopped safely now. */
-    public List<RestartCheck.Reason> restartCheck(int brokerId) throws IOException, InterruptedException {
+    public List<RestartCheck.Reason> restartCheck(int brokerId) {
         return send(new RestartCheckRequest(brokerId), RestartCheckResponse.class)
                 .reasons();
     }
 
-    public BalancerStatus balancer() throws IOException, InterruptedException {
+    public BalancerStatus balancer() {
         DescribeBalancerResponse response = request(new DescribeBalancerRequest(), DescribeBalancerResponse.class);
         if (response.error() != Errors.NONE) {
             throw rejection(response.error(), response.message());
@@ -246,35 +236,46 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /** Returns the status of all mirror links, without partitions. */
-    public List<MirrorStatus> mirrors() throws IOException, InterruptedException {
+    public List<MirrorStatus> mirrors() {
         return send(new DescribeMirrorsRequest(), DescribeMirrorsResponse.class).links();
     }
 
     /** Returns the status of a mirror link with its most urgent partitions. */
-    public MirrorStatus mirror(String link, int maxPartitions) throws IOException, InterruptedException {
+    public MirrorStatus mirror(String link, int maxPartitions) {
         return send(new DescribeMirrorsRequest(link, 0, maxPartitions), DescribeMirrorsResponse.class)
                 .links()
                 .get(0);
     }
 
+    /** Passes the receipts of all erasures to {@code each}, newest first, and returns their number. */
+    public int forEachErasure(int pageSize, Consumer<Erasure> each) {
+        int count = 0;
+        String after = "";
+        do {
+            ErasuresResponse page = send(new ListErasuresRequest("", after, pageSize), ErasuresResponse.class);
+            page.receipts().forEach(each);
+            count += page.receipts().size();
+            after = page.next();
+        } while (!after.isEmpty());
+        return count;
+    }
+
     /** Sends a request to any broker, and throws its error. */
-    public <T extends OperatorResponse> T send(ApiMessage request, Class<T> type)
-            throws IOException, InterruptedException {
+    public <T extends OperatorResponse> T send(ApiMessage request, Class<T> type) {
         return checked(request(request, type));
     }
 
     /** Like {@link #send}, for a long operation that is not repeated on another broker. */
-    public <T extends OperatorResponse> T sendOnce(ApiMessage request, Class<T> type, Duration limit)
-            throws IOException, InterruptedException {
-        return checked(type.cast(await(current.send(request.apiKey(), VERSION, request, limit), limit)));
+    public <T extends OperatorResponse> T sendOnce(ApiMessage request, Class<T> type, Duration limit) {
+        return checked(exchange(request, type, limit));
     }
 
     /**
      * Submits a command to the controller.
      *
-     * @throws IOException with a one-line message if the entire command is rejected
+     * @throws OperatorException with a one-line message if the entire command is rejected
      */
-    public CommandResult submit(Command command) throws IOException, InterruptedException {
+    public CommandResult submit(Command command) {
         byte[] bytes = ProposalCodec.encode(new Proposal(new RequestId(Uuid.ZERO_UUID, 0, 0), command));
         CommandResult result = request(new SubmitCommandRequest(bytes), SubmitCommandResponse.class)
                 .result();
@@ -284,16 +285,16 @@ public final class OperatorClient implements AutoCloseable {
         return result;
     }
 
-    private static <T extends OperatorResponse> T checked(T response) throws IOException {
+    private static <T extends OperatorResponse> T checked(T response) {
         if (response.error() != Errors.NONE) {
             throw rejection(response.error(), response.message());
         }
         return response;
     }
 
-    private static IOException rejection(Errors error, String message) {
+    private static OperatorException rejection(Errors error, String message) {
         String text = message.isEmpty() ? error.message() : message;
-        return new IOException(
+        return new OperatorException(
                 error.exception() instanceof AuthorizationException ? Failure.oneLine(error.exception(text)) : text);
     }
 
@@ -301,12 +302,11 @@ public final class OperatorClient implements AutoCloseable {
      * Sends a request to the current broker, and fails over to the others if it does not respond. Commands are
      * idempotent, so a retry is safe.
      */
-    private <T extends ApiMessage> T request(ApiMessage request, Class<T> type)
-            throws IOException, InterruptedException {
+    private <T extends ApiMessage> T request(ApiMessage request, Class<T> type) {
         for (int tries = 1; ; tries++) {
             try {
-                return request(current, request, type);
-            } catch (IOException e) {
+                return exchange(request, type, timeout);
+            } catch (OperatorException e) {
                 if (tries == brokers.size()) {
                     throw e;
                 }
@@ -316,19 +316,19 @@ public final class OperatorClient implements AutoCloseable {
         }
     }
 
-    private <T extends ApiMessage> T request(ProtocolClient client, ApiMessage request, Class<T> type)
-            throws IOException, InterruptedException {
-        return type.cast(await(client.send(request.apiKey(), VERSION, request, timeout), timeout));
+    private <T extends ApiMessage> T exchange(ApiMessage request, Class<T> type, Duration limit) {
+        return type.cast(await(current.send(request.apiKey(), VERSION, request, limit), limit));
     }
 
-    private static <T> T await(CompletableFuture<T> response, Duration timeout)
-            throws IOException, InterruptedException {
+    private static <T> T await(CompletableFuture<T> response, Duration timeout) {
         try {
             return response.get(timeout.toMillis() + 500, TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            throw new IOException(Failure.oneLine(e), e);
+            throw new OperatorException(Failure.oneLine(e), e);
         } catch (TimeoutException e) {
-            throw new IOException("no response within " + timeout.toSeconds() + " s", e);
+            throw new OperatorException("no response within " + timeout.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
         }
     }
 
@@ -336,10 +336,10 @@ public final class OperatorClient implements AutoCloseable {
     public void close() {
         byBroker.values().forEach(ReconnectingLink::close);
         current.close();
-        shutDown(group);
+        shutDown();
     }
 
-    private static void shutDown(EventLoopGroup group) {
+    private void shutDown() {
         var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

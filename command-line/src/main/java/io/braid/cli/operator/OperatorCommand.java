@@ -7,7 +7,6 @@ import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.ConsoleCommand;
 import io.braid.controller.CommandResult;
-import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +28,7 @@ public abstract class OperatorCommand extends ConsoleCommand {
     private boolean json;
 
     @Override
-    protected final void run() throws InterruptedException {
+    protected final void run() {
         check();
         if (runWithoutCluster()) {
             return;
@@ -40,7 +39,7 @@ public abstract class OperatorCommand extends ConsoleCommand {
         new OperatorSession(bootstrap, security).call(console, timeout, this::run);
     }
 
-    protected abstract void run(OperatorClient client) throws IOException, InterruptedException;
+    protected abstract void run(OperatorClient client);
 
     /** Runs the command and returns true, if its options need no connection. */
     protected boolean runWithoutCluster() {

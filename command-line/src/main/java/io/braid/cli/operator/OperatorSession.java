@@ -5,32 +5,26 @@ import io.braid.cli.connection.BootstrapOption;
 import io.braid.cli.connection.SecurityOptions;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Runs a command's work with an {@link OperatorClient}, and explains connection failures. */
 public record OperatorSession(BootstrapOption bootstrap, SecurityOptions security) {
-
-    /** An action that uses the client. */
-    @FunctionalInterface
-    public interface Work {
-        void with(OperatorClient client) throws IOException, InterruptedException;
-    }
 
     /**
      * Connects to the cluster and runs the work.
      *
      * @throws CliException if the cluster rejects a request or does not respond
      */
-    public void call(Console console, Duration timeout, Work work) throws InterruptedException {
+    public void call(Console console, Duration timeout, Consumer<OperatorClient> work) {
         security.warnOfConflict(console);
         security.warnOfUnused(console);
-        try (OperatorClient client = OperatorClient.connect(brokers(), timeout, security.forBraid(Map.of()))) {
-            work.with(client);
-        } catch (IOException e) {
+        try (OperatorClient client = new OperatorClient(brokers(), timeout, security.forBraid(Map.of()))) {
+            work.accept(client);
+        } catch (OperatorException e) {
             String advice = e.getMessage().startsWith("cannot connect") ? bootstrap.advice(security, Map.of()) : "";
             throw CliException.failed(mismatch().orElse(e.getMessage() + advice), e);
         }

@@ -3,44 +3,32 @@ package io.braid.cli.operator;
 import io.braid.broker.operations.ReplicaStatuses;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.ShardStatus;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.controller.balance.ShardLoad;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Two samples of the cluster's shards, and the rates derived from them. Immutable. */
-public final class ShardView {
+public record ShardView(DescribeShardsResponse cluster, ReplicaStatuses before, ReplicaStatuses now, double seconds) {
     private static final double NS = 1e9;
-
-    private final DescribeShardsResponse cluster;
-    private final ReplicaStatuses before;
-    private final ReplicaStatuses now;
-    private final double seconds;
-
-    private ShardView(DescribeShardsResponse cluster, ReplicaStatuses before, ReplicaStatuses now, double seconds) {
-        this.cluster = cluster;
-        this.before = before;
-        this.now = now;
-        this.seconds = seconds;
-    }
+    private static final long WATCH_MS = 1_000;
 
     /** Takes two samples {@code sampleMs} apart to measure rates, or a single sample without rates if it is 0. */
-    public static ShardView take(OperatorClient client, long sampleMs) throws IOException, InterruptedException {
+    public static ShardView take(OperatorClient client, long sampleMs) {
         DescribeShardsResponse cluster = client.describe("");
         ReplicaStatuses before = client.stats(cluster);
         if (sampleMs == 0) {
             return new ShardView(cluster, before, before, 0);
         }
         long startedNs = System.nanoTime();
-        TimeUnit.MILLISECONDS.sleep(sampleMs);
+        KafkaFutures.pause(sampleMs);
         DescribeShardsResponse later = client.describe("");
         return new ShardView(later, before, client.stats(later), (System.nanoTime() - startedNs) / NS);
     }
@@ -152,5 +140,19 @@ public final class ShardView {
                         .map(id -> image().shard(id)
                                 .orElseThrow(() -> CliException.failed("shard " + id + " does not exist")))
                         .toList();
+    }
+
+    /** Prints the shards that are still moving about once per second, until all moves have completed. */
+    public static void awaitMoves(OperatorCommand command, OperatorClient client, List<Integer> shards) {
+        while (true) {
+            ShardView view = take(client, WATCH_MS);
+            List<ShardImage> moving =
+                    view.shards(shards).stream().filter(ShardImage::moving).toList();
+            if (shards.isEmpty() || moving.isEmpty()) {
+                return;
+            }
+            moving.forEach(shard -> command.print(view.line(shard)));
+            command.flush();
+        }
     }
 }

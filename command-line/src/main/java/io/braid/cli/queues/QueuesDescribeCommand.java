@@ -6,7 +6,6 @@ import io.braid.broker.share.QueueFields;
 import io.braid.broker.share.QueueReport;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +41,7 @@ final class QueuesDescribeCommand extends ReportCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         QueueReport report = report(client, group, topic, limit);
         QueueFields fields = new QueueFields(System.currentTimeMillis());
         if (json()) {

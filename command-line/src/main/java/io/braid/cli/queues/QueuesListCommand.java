@@ -4,7 +4,6 @@ import io.braid.broker.operator.ListQueuesRequest;
 import io.braid.broker.operator.ListQueuesResponse;
 import io.braid.broker.share.QueueFields;
 import io.braid.cli.operator.OperatorClient;
-import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,7 +13,7 @@ final class QueuesListCommand extends ReportCommand {
     private String prefix = "";
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         String after = "";
         String incomplete = "";
         do {

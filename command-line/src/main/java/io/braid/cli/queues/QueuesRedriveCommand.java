@@ -8,7 +8,6 @@ import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +34,7 @@ final class QueuesRedriveCommand extends ReportCommand {
     private Confirmation confirmation = new Confirmation();
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         if (dryRun.isSet()) {
             QueueReport report = report(client, group, topic, 1);
             printOutcome(report.totals().deadLetters());

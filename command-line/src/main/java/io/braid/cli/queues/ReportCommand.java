@@ -7,7 +7,6 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +18,7 @@ abstract class ReportCommand extends OperatorCommand {
             List.of("retrying", "delayed", "stuckKeys", "pendingDeadLetters", "deadLetters", "problems");
 
     /** Returns a group's report, or fails if the group has no queues. */
-    static QueueReport report(OperatorClient client, String group, Optional<String> topic, int limit)
-            throws IOException, InterruptedException {
+    static QueueReport report(OperatorClient client, String group, Optional<String> topic, int limit) {
         QueueReport report = client.send(
                         new DescribeQueuesRequest(group, selection(topic), limit), DescribeQueuesResponse.class)
                 .countedReport();

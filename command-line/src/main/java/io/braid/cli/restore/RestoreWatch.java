@@ -2,13 +2,14 @@ package io.braid.cli.restore;
 
 import io.braid.broker.operator.ListRestoresRequest;
 import io.braid.broker.operator.RestoresResponse;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
+import io.braid.cli.operator.OperatorException;
 import io.braid.image.Restore;
 import io.braid.image.RestoreProgress;
 import io.braid.image.RestoreSpec;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -23,18 +24,18 @@ abstract class RestoreWatch extends OperatorCommand {
     private static final long POLL_MS = 100;
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    static Restore request(OperatorClient client, ApiMessage request) throws IOException, InterruptedException {
+    static Restore request(OperatorClient client, ApiMessage request) {
         return client.sendOnce(request, RestoresResponse.class, MAX_WAIT)
                 .restores()
                 .get(0);
     }
 
-    static List<Restore> list(OperatorClient client) throws IOException, InterruptedException {
+    static List<Restore> list(OperatorClient client) {
         return client.send(new ListRestoresRequest(), RestoresResponse.class).restores();
     }
 
     /** Shows the progress until the restore has ended or an attempt has failed, and then prints its state. */
-    final Restore await(OperatorClient client, Restore started) throws IOException, InterruptedException {
+    final Restore await(OperatorClient client, Restore started) {
         Restore restore = started;
         long shownNs = System.nanoTime();
         while (restore.isRunning() && restore.error().isEmpty()) {
@@ -49,14 +50,14 @@ abstract class RestoreWatch extends OperatorCommand {
                         progress.shards(),
                         progress.copiedBytes() >> 20));
             }
-            Thread.sleep(POLL_MS);
+            KafkaFutures.pause(POLL_MS);
             try {
                 restore = list(client).stream()
                         .filter(one -> one.id() == started.id())
                         .findFirst()
                         .orElse(restore);
-            } catch (IOException e) {
-                throw new IOException(
+            } catch (OperatorException e) {
+                throw new OperatorException(
                         e.getMessage() + "; the cluster continues the restore, so run the command again to follow it",
                         e);
             }

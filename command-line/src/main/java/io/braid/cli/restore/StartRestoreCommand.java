@@ -9,7 +9,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicScope;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -88,7 +87,7 @@ abstract class StartRestoreCommand extends RestoreWatch {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         // The validation rejects an impossible restore before the question, and recognizes a repeated command.
         if (replace
                 && !dryRun.isSet()

@@ -5,7 +5,6 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.image.Restore;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +33,7 @@ public final class TopicsRestoresCommand extends RestoreWatch {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         if (cancel != null) {
             failUnless(await(client, request(client, new EndRestoreRequest(cancel, true)))
                     .error()

@@ -5,7 +5,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.controller.balance.BalancerStatus;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -34,7 +33,7 @@ public final class BalancerCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         BalancerStatus status = client.balancer();
         List<BalancerStatus.Entry> decisions =
                 status.decisions().stream().limit(limit).toList();

@@ -7,8 +7,8 @@ import io.braid.controller.Command.MoveShards;
 import io.braid.controller.Command.ShardMove;
 import io.braid.controller.balance.BalancePlan;
 import io.braid.controller.balance.BrokerLoad;
+import io.braid.image.ShardImage;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
@@ -29,14 +29,13 @@ abstract class PlanCommand extends OperatorCommand {
         return dryRun;
     }
 
-    void execute(OperatorClient client, ShardView view, BalancePlan plan) throws IOException, InterruptedException {
+    void execute(OperatorClient client, ShardView view, BalancePlan plan) {
         for (ShardMove move : plan.moves()) {
-            print(Fields.of("shard", move.shardId())
-                    .with(
-                            "from",
-                            view.image().shard(move.shardId()).orElseThrow().target())
+            ShardImage shard = view.image().shard(move.shardId()).orElseThrow();
+            print(Fields.of("shard", shard.id())
+                    .with("from", shard.target())
                     .with("to", move.replicas())
-                    .with("bytes", view.bytes(view.image().shard(move.shardId()).orElseThrow())));
+                    .with("bytes", view.bytes(shard)));
         }
         new TreeMap<>(plan.after())
                 .forEach((broker, after) -> print(broker(plan.before().get(broker), broker, after)));
@@ -50,8 +49,8 @@ abstract class PlanCommand extends OperatorCommand {
         }
         report(client.submit(new MoveShards(plan.moves())));
         if (wait) {
-            new MoveWatch(this)
-                    .await(client, plan.moves().stream().map(ShardMove::shardId).toList());
+            ShardView.awaitMoves(
+                    this, client, plan.moves().stream().map(ShardMove::shardId).toList());
         }
     }
 

@@ -5,7 +5,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
 import io.braid.controller.balance.Balancer;
 import io.braid.controller.balance.Goal;
-import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -47,7 +46,7 @@ final class ShardsBalanceCommand extends PlanCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         ShardView view = ShardView.take(client, goal == Goal.RATE ? Math.max(1000, sample.toMillis()) : 0);
         execute(client, view, Balancer.balance(view.image(), view.loads(), goal, tolerancePercent / 100.0));
     }

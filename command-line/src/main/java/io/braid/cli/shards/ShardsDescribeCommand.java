@@ -4,7 +4,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
 import io.braid.image.ShardImage;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ final class ShardsDescribeCommand extends OperatorCommand {
     private Duration sample = Duration.ofSeconds(1);
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         ShardView view = ShardView.take(client, Math.max(1000, sample.toMillis()));
         view.caveat().ifPresent(console::error);
         for (ShardImage shard : view.shards(ids)) {

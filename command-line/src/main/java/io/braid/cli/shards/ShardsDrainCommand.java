@@ -1,11 +1,11 @@
 package io.braid.cli.shards;
 
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.ShardView;
 import io.braid.controller.Command.CordonBroker;
 import io.braid.controller.balance.Balancer;
-import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,7 +22,7 @@ final class ShardsDrainCommand extends PlanCommand {
     private int broker;
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         if (!dryRun()) {
             client.submit(new CordonBroker(broker, true));
         }
@@ -37,7 +37,7 @@ final class ShardsDrainCommand extends PlanCommand {
     }
 
     /** The broker may hold the last copy of archived records until it has verified the object store. */
-    private void awaitDeletedLogs(OperatorClient client) throws IOException, InterruptedException {
+    private void awaitDeletedLogs(OperatorClient client) {
         for (int polls = 1; ; polls++) {
             List<Integer> left = ShardView.take(client, 0).removedReplicas(broker);
             if (left.isEmpty()) {
@@ -49,7 +49,7 @@ final class ShardsDrainCommand extends PlanCommand {
                                 + " shards before it deletes their logs; braid storage status shows any problems");
                 console.err().flush();
             }
-            Thread.sleep(POLL_MS);
+            KafkaFutures.pause(POLL_MS);
         }
     }
 }

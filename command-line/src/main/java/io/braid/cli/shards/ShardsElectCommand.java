@@ -7,7 +7,6 @@ import io.braid.controller.Command.ElectLeaders;
 import io.braid.controller.Command.Election;
 import io.braid.controller.CommandResult;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -41,7 +40,7 @@ final class ShardsElectCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         CommandResult result = client.submit(new ElectLeaders(unclean ? Election.UNCLEAN : Election.PREFERRED, ids));
         for (CommandResult.Item item : result.items()) {
             print(Fields.of("shard", Integer.parseInt(item.name()))

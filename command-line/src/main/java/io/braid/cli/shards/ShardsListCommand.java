@@ -4,7 +4,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.cli.operator.ShardView;
 import io.braid.image.ShardImage;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -25,7 +24,7 @@ final class ShardsListCommand extends OperatorCommand {
     private Duration sample = Duration.ZERO;
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         ShardView view = ShardView.take(client, Math.max(0, sample.toMillis()));
         view.caveat().ifPresent(console::error);
         view.image().shards().stream()

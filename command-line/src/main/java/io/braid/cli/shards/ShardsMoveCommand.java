@@ -8,7 +8,6 @@ import io.braid.controller.Command.MoveShards;
 import io.braid.controller.Command.ShardMove;
 import io.braid.image.ShardImage;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +50,7 @@ final class ShardsMoveCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         ShardView view = ShardView.take(client, 0);
         List<ShardMove> moves = new ArrayList<>();
         for (ShardImage shard : view.shards(ids)) {
@@ -63,7 +62,7 @@ final class ShardsMoveCommand extends OperatorCommand {
         }
         moves.forEach(move -> print(Fields.of("shard", move.shardId()).with("to", move.replicas())));
         if (wait) {
-            new MoveWatch(this).await(client, ids);
+            ShardView.awaitMoves(this, client, ids);
         }
     }
 

@@ -6,7 +6,6 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +29,7 @@ final class StorageAdoptCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         StorageResponse response = StorageCommand.perform(client, StorageAction.ADOPT, Duration.ZERO);
         print(Fields.of("adopted", response.status().url()));
     }

@@ -5,8 +5,9 @@ import io.braid.broker.operator.StorageRequest;
 import io.braid.broker.operator.StorageResponse;
 import io.braid.broker.operator.StorageStatus;
 import io.braid.broker.operator.StoreChecks;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.operator.OperatorClient;
-import java.io.IOException;
+import io.braid.cli.operator.OperatorException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 
@@ -25,22 +26,21 @@ public final class StorageCommand {
 
     private StorageCommand() {}
 
-    static StorageStatus request(OperatorClient client, short api) throws IOException, InterruptedException {
+    static StorageStatus request(OperatorClient client, short api) {
         return client.send(new StorageRequest(api), StorageResponse.class).status();
     }
 
     /** Starts an action, and waits for a limited time until its checks and repairs have ended. */
-    static StorageResponse perform(OperatorClient client, StorageAction action, Duration wait)
-            throws IOException, InterruptedException {
+    static StorageResponse perform(OperatorClient client, StorageAction action, Duration wait) {
         long deadlineNs = System.nanoTime() + wait.toNanos();
         StorageResponse response = client.send(new StorageRequest(action), StorageResponse.class);
         if (response.checks().isEmpty() && action != StorageAction.LIST) {
-            throw new IOException("the broker's release does not support this command; upgrade all brokers");
+            throw new OperatorException("the broker's release does not support this command; upgrade all brokers");
         }
         for (int polls = 1;
                 response.checks().filter(StoreChecks::running).isPresent() && System.nanoTime() - deadlineNs < 0;
                 polls++) {
-            Thread.sleep(Math.min(polls, 10) * POLL_MS);
+            KafkaFutures.pause(Math.min(polls, 10) * POLL_MS);
             response = client.send(new StorageRequest(StorageAction.NONE), StorageResponse.class);
         }
         return response;

@@ -7,7 +7,6 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,7 +32,7 @@ final class StorageDiscardCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         StorageResponse response = StorageCommand.perform(client, StorageAction.DISCARD, WAIT);
         int left = response.checks().orElse(StoreChecks.NONE).shards().stream()
                 .mapToInt(StoreChecks.Shard::strandedObjects)

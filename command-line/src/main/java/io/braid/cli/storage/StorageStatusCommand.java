@@ -9,7 +9,6 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Command;
@@ -46,7 +45,7 @@ final class StorageStatusCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         StorageResponse response =
                 StorageCommand.perform(client, verify ? StorageAction.VERIFY : StorageAction.LIST, wait);
         StorageStatus status = response.status();

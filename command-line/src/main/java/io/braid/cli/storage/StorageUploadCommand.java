@@ -2,11 +2,11 @@ package io.braid.cli.storage;
 
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.StorageStatus;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,7 +39,7 @@ final class StorageUploadCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         long deadlineNs = System.nanoTime() + wait.toNanos();
         for (int poll = 0; ; poll++) {
             StorageStatus status = StorageCommand.request(
@@ -56,7 +56,7 @@ final class StorageUploadCommand extends OperatorCommand {
                         + " s, and continue in the background; see braid storage status");
                 return;
             }
-            Thread.sleep(POLL_MS);
+            KafkaFutures.pause(POLL_MS);
         }
     }
 

@@ -11,10 +11,10 @@ import io.braid.cli.console.Confirmation;
 import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorException;
 import io.braid.cli.units.Units;
 import io.braid.controller.Command.AlterPool;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -76,7 +76,7 @@ final class TopicsAlterCommand extends ClientCommand {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         if (partitions.isEmpty() && configs.isEmpty() && deleted.isEmpty() && !altersPool()) {
             throw CliException.usage(
                     "nothing to alter: specify --partitions, --replication-factor, --unclean-election, --config"
@@ -103,17 +103,17 @@ final class TopicsAlterCommand extends ClientCommand {
         return replicationFactor.isPresent() || uncleanElection.isPresent();
     }
 
-    private void alterPool() throws InterruptedException {
+    private void alterPool() {
         if (altersPool()) {
             try (OperatorClient operator =
-                    OperatorClient.connect(options.brokers(), RESPONSE_TIMEOUT, options.security())) {
+                    new OperatorClient(options.brokers(), RESPONSE_TIMEOUT, options.security())) {
                 for (PoolTopics pool : operator.describe(name).topics()) {
                     if (!dryRun.isSet()) {
                         operator.submit(new AlterPool(pool.poolId(), replicationFactor.orElse(0), uncleanElection));
                     }
                     printAffectedTopics(pool);
                 }
-            } catch (IOException e) {
+            } catch (OperatorException e) {
                 throw CliException.failed("topic " + name + ": " + e.getMessage(), e);
             }
         }

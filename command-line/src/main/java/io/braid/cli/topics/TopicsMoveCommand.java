@@ -2,6 +2,7 @@ package io.braid.cli.topics;
 
 import io.braid.broker.operator.DescribeMovesRequest;
 import io.braid.broker.operator.DescribeMovesResponse;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.CliException;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
@@ -11,14 +12,12 @@ import io.braid.controller.Limits;
 import io.braid.controller.MoveStep;
 import io.braid.image.ShardImage;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,7 +83,7 @@ final class TopicsMoveCommand extends OperatorCommand {
     }
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         Set<Integer> pools = new HashSet<>();
         for (String topic : selection.topics()) {
             submit(client, topic, pools);
@@ -98,8 +97,7 @@ final class TopicsMoveCommand extends OperatorCommand {
     }
 
     /** Prints each distinct error once. Adds the topic's pools to {@code pools}. */
-    private void submit(OperatorClient client, String name, Set<Integer> pools)
-            throws IOException, InterruptedException {
+    private void submit(OperatorClient client, String name, Set<Integer> pools) {
         DescribeMovesResponse topic = TopicsMovesCommand.describe(client, name);
         int[] partitions = selection.numbersOf(name, topic.partitionCount());
         if (!cancel && partitions.length > Limits.MAX_RELOCATIONS) {
@@ -133,7 +131,7 @@ final class TopicsMoveCommand extends OperatorCommand {
                 .with(cancel ? "cancelled" : "accepted", accepted));
     }
 
-    private void watch(OperatorClient client, String topic) throws IOException, InterruptedException {
+    private void watch(OperatorClient client, String topic) {
         while (true) {
             DescribeMovesResponse moves = client.send(new DescribeMovesRequest(topic), DescribeMovesResponse.class);
             if (moves.total() == 0) {
@@ -141,12 +139,12 @@ final class TopicsMoveCommand extends OperatorCommand {
             }
             TopicsMovesCommand.printMoves(this, moves);
             flush();
-            TimeUnit.MILLISECONDS.sleep(WATCH_MS);
+            KafkaFutures.pause(WATCH_MS);
         }
     }
 
     /** Waits for the shards that the topics have left, which follow them if a view still reads there. */
-    private void awaitShards(OperatorClient client, Set<Integer> pools) throws IOException, InterruptedException {
+    private void awaitShards(OperatorClient client, Set<Integer> pools) {
         while (true) {
             List<Integer> moving = client.describe("").image().shards().stream()
                     .filter(each -> each.moving() && pools.contains(each.poolId()))
@@ -157,7 +155,7 @@ final class TopicsMoveCommand extends OperatorCommand {
             }
             print(Fields.of("moving-shards", moving));
             flush();
-            TimeUnit.MILLISECONDS.sleep(WATCH_MS);
+            KafkaFutures.pause(WATCH_MS);
         }
     }
 }

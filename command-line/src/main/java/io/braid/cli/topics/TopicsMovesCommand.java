@@ -7,7 +7,6 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.controller.MetadataVersion;
 import io.braid.protocol.json.Fields;
-import java.io.IOException;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -18,12 +17,11 @@ final class TopicsMovesCommand extends OperatorCommand {
     private String topic = "";
 
     @Override
-    protected void run(OperatorClient client) throws IOException, InterruptedException {
+    protected void run(OperatorClient client) {
         printMoves(this, describe(client, topic));
     }
 
-    static DescribeMovesResponse describe(OperatorClient client, String topic)
-            throws IOException, InterruptedException {
+    static DescribeMovesResponse describe(OperatorClient client, String topic) {
         if (client.describe("").image().metadataVersion() < MetadataVersion.PARTITION_MOVES) {
             throw CliException.failed("partition moves require metadata.version " + MetadataVersion.PARTITION_MOVES
                     + "; once every node runs this release, run braid features upgrade");

@@ -2,8 +2,6 @@ package io.braid.cli.mirror.verify;
 
 import io.braid.broker.operations.ConfigQuery;
 import io.braid.broker.operations.RequestSender;
-import io.braid.broker.operator.ErasuresResponse;
-import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
@@ -12,13 +10,13 @@ import io.braid.cli.console.Failure;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Bounds;
 import io.braid.cli.operator.OperatorClient;
+import io.braid.cli.operator.OperatorException;
 import io.braid.client.ClusterClient;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.TopicRoute;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.Erasure;
 import io.braid.protocol.page.PageApis;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -29,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
@@ -36,7 +35,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -72,6 +70,14 @@ final class ClusterReader implements AutoCloseable {
             return new Result<>(null, failure);
         }
 
+        static <T> Result<T> attempt(Supplier<T> read) {
+            try {
+                return of(read.get());
+            } catch (KafkaException e) {
+                return failed(e);
+            }
+        }
+
         T get() {
             if (failure != null) {
                 throw failure;
@@ -105,14 +111,10 @@ final class ClusterReader implements AutoCloseable {
 
     /** Returns the cluster id, or "" if the cluster has none. */
     String clusterId() {
-        try {
-            // A broker is known only after the first metadata has arrived.
-            return PageClient.await(cluster.ask(
-                    "its cluster id",
-                    link -> CompletableFuture.completedFuture(cluster.routing().clusterId())));
-        } catch (KafkaException e) {
-            throw named(e);
-        }
+        // A broker is known only after the first metadata has arrived.
+        return await(cluster.ask(
+                "its cluster id",
+                link -> CompletableFuture.completedFuture(cluster.routing().clusterId())));
     }
 
     /** Starts tracking topics, and returns their partition counts, with 0 for a topic that does not exist. */
@@ -129,13 +131,7 @@ final class ClusterReader implements AutoCloseable {
                                     : cluster.countPartitions(topic).thenApply(found -> found.orElse(0))));
         }
         Map<String, Result<Integer>> results = new HashMap<>();
-        counts.forEach((topic, count) -> {
-            try {
-                results.put(topic, Result.of(PageClient.await(count)));
-            } catch (KafkaException e) {
-                results.put(topic, Result.failed(named(e)));
-            }
-        });
+        counts.forEach((topic, count) -> results.put(topic, Result.attempt(() -> await(count))));
         return results;
     }
 
@@ -155,22 +151,15 @@ final class ClusterReader implements AutoCloseable {
         var starts = offsets(written, ListOffsetsRequest.EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
         Map<TopicPartition, Result<Bounds>> bounds = new HashMap<>();
         for (TopicPartition partition : partitions) {
-            try {
+            bounds.put(partition, Result.attempt(() -> {
                 long end = ends.get(partition).get();
-                bounds.put(
-                        partition,
-                        Result.of(
-                                end == 0
-                                        ? Bounds.EMPTY
-                                        : new Bounds(
-                                                starts.get(partition).get(),
-                                                Math.min(
-                                                        end,
-                                                        stables.get(partition).get()),
-                                                end)));
-            } catch (KafkaException e) {
-                bounds.put(partition, Result.failed(e));
-            }
+                return end == 0
+                        ? Bounds.EMPTY
+                        : new Bounds(
+                                starts.get(partition).get(),
+                                Math.min(end, stables.get(partition).get()),
+                                end);
+            }));
         }
         return bounds;
     }
@@ -233,16 +222,19 @@ final class ClusterReader implements AutoCloseable {
     private boolean isCompacted(String topic) {
         ConfigQuery query = new ConfigQuery(false, false)
                 .add(ConfigResource.Type.TOPIC, topic, List.of(TopicConfig.CLEANUP_POLICY_CONFIG));
+        return await(cluster.ask("the settings of " + topic, link -> query.send(new LinkSender(link, REQUEST_TIMEOUT))
+                .thenApply(results -> {
+                    var result = results.get(0);
+                    Errors.forCode(result.errorCode()).maybeThrow();
+                    return result.configs().stream()
+                            .anyMatch(config -> config.name().equals(TopicConfig.CLEANUP_POLICY_CONFIG)
+                                    && String.valueOf(config.value()).contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+                })));
+    }
+
+    private <T> T await(CompletableFuture<T> response) {
         try {
-            return PageClient.await(cluster.ask(
-                    "the settings of " + topic,
-                    link -> query.send(new LinkSender(link, REQUEST_TIMEOUT)).thenApply(results -> {
-                        var result = results.get(0);
-                        Errors.forCode(result.errorCode()).maybeThrow();
-                        return result.configs().stream()
-                                .anyMatch(config -> config.name().equals(TopicConfig.CLEANUP_POLICY_CONFIG)
-                                        && String.valueOf(config.value()).contains(TopicConfig.CLEANUP_POLICY_COMPACT));
-                    })));
+            return PageClient.await(response);
         } catch (KafkaException e) {
             throw named(e);
         }
@@ -257,23 +249,15 @@ final class ClusterReader implements AutoCloseable {
                     link -> CompletableFuture.completedFuture(link.versions().speaks(PageApis.TOPIC_SUMS)
                             && link.versions().feature(MetadataVersion.FEATURE) >= MetadataVersion.ERASURES)));
             return supported ? listErasures() : List.of();
-        } catch (IOException | KafkaException e) {
+        } catch (OperatorException | KafkaException e) {
             throw new KafkaException(name + ": cannot list the erasures: " + Failure.oneLine(e));
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
         }
     }
 
-    private List<Erasure.Request> listErasures() throws IOException, InterruptedException {
-        try (OperatorClient client = OperatorClient.connect(options.brokers(), REQUEST_TIMEOUT, options.security())) {
+    private List<Erasure.Request> listErasures() {
+        try (OperatorClient client = new OperatorClient(options.brokers(), REQUEST_TIMEOUT, options.security())) {
             List<Erasure.Request> erasures = new ArrayList<>();
-            String after = "";
-            do {
-                ErasuresResponse page =
-                        client.send(new ListErasuresRequest("", after, RECEIPTS_PER_PAGE), ErasuresResponse.class);
-                page.receipts().forEach(receipt -> erasures.add(receipt.request()));
-                after = page.next();
-            } while (!after.isEmpty());
+            client.forEachErasure(RECEIPTS_PER_PAGE, receipt -> erasures.add(receipt.request()));
             return erasures;
         }
     }
@@ -297,7 +281,7 @@ final class ClusterReader implements AutoCloseable {
                 break;
             }
             cluster.eventLoop().execute(cluster::refresh);
-            KafkaFutures.pause(RETRY_DELAY_MS, TimeUnit.MILLISECONDS);
+            KafkaFutures.pause(RETRY_DELAY_MS);
         }
         pending.forEach(partition -> results.put(
                 partition,

@@ -234,7 +234,7 @@ public final class Verification implements AutoCloseable {
                 wait = Collections.min(List.of(wait, SHORT_WAIT));
                 return;
             }
-            KafkaFutures.pause(POLL_MS, TimeUnit.MILLISECONDS);
+            KafkaFutures.pause(POLL_MS);
             refresh.accept(items);
         }
     }
