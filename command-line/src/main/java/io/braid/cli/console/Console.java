@@ -36,17 +36,18 @@ public record Console(InputStream in, OutputStream out, PrintStream err) {
 
     /** Writes a line to standard output. */
     public void line(String text) {
-        write(ControlCharacters.escape(text) + "\n");
+        write((ControlCharacters.escape(text) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Writes part of a line to standard output. */
     public void text(String text) {
-        write(ControlCharacters.escape(text));
+        write(ControlCharacters.escape(text).getBytes(StandardCharsets.UTF_8));
     }
 
-    private void write(String text) {
+    /** Writes bytes to standard output unchanged. The caller must escape them for a terminal. */
+    public void write(byte[] bytes) {
         try {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
+            out.write(bytes);
         } catch (IOException e) {
             throw new OutputClosedException(e);
         }

@@ -15,6 +15,7 @@ import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.ShareConsumer;
 import io.braid.client.consumer.ShareConsumerBuilder;
+import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -171,12 +172,10 @@ public final class ConsumeCommand extends ClientCommand {
         if (group.isPresent()) {
             checkGroup(group.get(), range);
         }
-        RecordPrinter printer = output.printer(console, json(), registry.decoder(options.settings(Map.of()), builtIn));
+        RecordOutput records = openOutput(builtIn);
         Optional<WhereFilter> filter = where.map(
                 text -> new WhereFilter(text, registry.filterDecoder(options.settings(Map.of()), builtIn), console));
-        if (filter.isPresent()) {
-            printer = printer.only(filter.get()::matches);
-        }
+        filter.ifPresent(condition -> records.keepOnly(condition::matches));
         Map<String, String> settings = settings(range);
         ConsumerBuilder<byte[], byte[]> builder = consumer(options.reachable());
         options.warn(console, KafkaSettings.apply(settings, builder));
@@ -184,38 +183,32 @@ public final class ConsumeCommand extends ClientCommand {
         if (group.isPresent()) {
             builder.autoCommit(false); // an automatic commit would include records that were not printed
         }
-        OptionalLong limit = max.map(OptionalLong::of).orElseGet(OptionalLong::empty);
         boolean bounded = exitAtEnd || untilMs != null;
         try (ConsumerSource source = new ConsumerSource(builder);
                 Progress progress = Progress.ofWork(console, "partitions scanned")) {
             PartitionList selected =
                     PartitionList.of(source, prefix.map(this::topicsWith).orElse(topics), partitions);
             if (group.isPresent()) {
-                new GroupReader(source, printer, console, commits).read(selected, range, limit, bounded);
+                new GroupReader(source, records, commits).read(selected, range, bounded);
                 return;
             }
             if (keys.key().isPresent()) {
                 byte[] key = keys.key().get();
-                printer = printer.only(record -> Arrays.equals(record.key(), key));
+                records.keepOnly(record -> Arrays.equals(record.key(), key));
                 if (usesIndex(selected, range, builder.config().isolation())) {
                     int partition = partitions.isEmpty() ? KeyQuery.ALL_PARTITIONS : partitions.get(0);
-                    Optional<KeyHistoryReader.Rest> rest = new KeyHistoryReader(
-                                    source::readKey,
-                                    printer,
-                                    console::error,
-                                    selected.topics().get(0),
-                                    partition,
-                                    key)
-                            .read(range, max.orElse(Long.MAX_VALUE), bounded);
+                    KeyQuery history = KeyQuery.history(selected.topics().get(0), key, KeyHistoryReader.PAGE_RECORDS);
+                    Optional<KeyPosition> rest =
+                            new KeyHistoryReader(source, records, history.inPartition(partition)).read(range, bounded);
                     if (rest.isEmpty()) {
                         return;
                     }
-                    printer = printer.only(rest.get()::contains);
+                    Map<Integer, Long> unread = rest.get().offsets();
+                    records.keepOnly(record -> record.offset() >= unread.getOrDefault(record.partition(), 0L));
                     range = new ReadRange(StartOffset.EARLIEST, OptionalLong.empty(), range.untilMs());
-                    limit = OptionalLong.of(rest.get().max());
                 }
             }
-            TopicReader reader = new TopicReader(source, printer, progress);
+            TopicReader reader = new TopicReader(source, records, progress);
             // With the property group.id, a scan would start at the group's offsets instead of the requested start.
             Optional<String> scanAddress = settings.containsKey(ConsumerConfig.GROUP_ID_CONFIG)
                     ? Optional.empty()
@@ -223,10 +216,10 @@ public final class ConsumeCommand extends ClientCommand {
             if (scanAddress.isPresent()) {
                 ConsumerBuilder<byte[], byte[]> scanning = consumer(scanAddress.get());
                 KafkaSettings.apply(settings, scanning);
-                new ScanReader(scanning, printer, reader).read(selected, range, limit, bounded);
+                new ScanReader(scanning, records, reader).read(selected, range, bounded);
             } else {
                 reader.assign(selected, range);
-                reader.read(limit, bounded);
+                reader.read(bounded);
             }
         } finally {
             filter.ifPresent(WhereFilter::reportTotal);
@@ -264,21 +257,25 @@ public final class ConsumeCommand extends ClientCommand {
         }
     }
 
+    private RecordOutput openOutput(BrokerRegistry builtIn) {
+        RecordPrinter printer = output.printer(console, json(), registry.decoder(options.settings(Map.of()), builtIn));
+        return new RecordOutput(console, printer, max.orElse(Long.MAX_VALUE));
+    }
+
     private void readShared(String id, BrokerRegistry builtIn) {
         checkShareGroup(id);
         Map<String, String> settings = options.settings(Map.of());
-        RecordPrinter printer = output.printer(console, json(), registry.decoder(settings, builtIn));
+        RecordOutput records = openOutput(builtIn);
         registry.removeUsed(settings);
         String bootstrap = options.reachable();
-        long limit = max.orElse(Long.MAX_VALUE);
         ShareConsumerBuilder<byte[], byte[]> builder = ShareConsumer.builder(
                         bootstrap, Deserializer.bytes(), Deserializer.bytes())
                 .group(id)
-                .maxPrefetchRecords((int) Math.min(MAX_SHARE_PREFETCH, limit - 1))
+                .maxPrefetchRecords((int) Math.min(MAX_SHARE_PREFETCH, records.left() - 1))
                 .client(options::setUp);
         options.warn(console, KafkaSettings.apply(settings, builder));
         List<String> names = prefix.map(this::topicsWith).orElseGet(() -> existingTopics(bootstrap));
-        new ShareGroupReader(builder.build(), printer, console, limit).read(names);
+        new ShareGroupReader(builder.build(), records).read(names);
     }
 
     /** Fails if a topic does not exist, because a share consumer would wait for it. */
@@ -332,19 +329,18 @@ public final class ConsumeCommand extends ClientCommand {
         if (id.isBlank()) {
             throw CliException.usage("--group must not be empty");
         }
-        if (!partitions.isEmpty()) {
-            throw CliException.usage("--partition cannot be combined with --group, which assigns the partitions");
-        }
-        if (keys.key().isPresent()) {
-            throw CliException.usage(
-                    "--key cannot be combined with --group, which would skip the records of other keys");
-        }
-        if (where.isPresent()) {
-            throw CliException.usage("--where cannot be combined with --group, which would skip the other records");
-        }
+        rejectForGroup(!partitions.isEmpty(), "--partition", "assigns the partitions");
+        rejectForGroup(keys.key().isPresent(), "--key", "would skip the records of other keys");
+        rejectForGroup(where.isPresent(), "--where", "would skip the other records");
         if (range.needsStartLookup()) {
             throw CliException.usage("a group resumes at its committed offsets; to start at another offset or time,"
                     + " run braid groups reset first");
+        }
+    }
+
+    private static void rejectForGroup(boolean given, String option, String reason) {
+        if (given) {
+            throw CliException.usage(option + " cannot be combined with --group, which " + reason);
         }
     }
 

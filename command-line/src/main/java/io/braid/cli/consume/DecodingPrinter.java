@@ -51,9 +51,4 @@ final class DecodingPrinter implements RecordPrinter {
         }
         return decoded.json().map(text -> text.getBytes(StandardCharsets.UTF_8));
     }
-
-    @Override
-    public void flush() {
-        printer.flush();
-    }
 }

@@ -2,11 +2,9 @@ package io.braid.cli.consume;
 
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
-import io.braid.cli.console.OutputClosedException;
 import io.braid.client.RecordHeader;
 import io.braid.client.consumer.ConsumerRecord;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -109,17 +107,8 @@ final class FormatRecordPrinter implements RecordPrinter {
 
     @Override
     public void print(ConsumerRecord<byte[], byte[]> record) {
-        try {
-            for (Part part : parts) {
-                console.out().write(part.apply(record));
-            }
-        } catch (IOException e) {
-            throw new OutputClosedException(e);
+        for (Part part : parts) {
+            console.write(part.apply(record));
         }
-    }
-
-    @Override
-    public void flush() {
-        console.flush();
     }
 }

@@ -1,6 +1,5 @@
 package io.braid.cli.consume;
 
-import io.braid.cli.console.Console;
 import io.braid.cli.console.Failure;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
@@ -9,7 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -28,19 +26,16 @@ final class GroupReader {
 
     private final ConsumerSource source;
     private final Consumer<byte[], byte[]> consumer;
-    private final RecordPrinter printer;
-    private final Console console;
+    private final RecordOutput output;
     private final boolean commits;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<GroupEnd> end = Optional.empty();
-    private long left; // the number of records left to print
     private volatile boolean stopping;
 
-    GroupReader(ConsumerSource source, RecordPrinter printer, Console console, boolean commits) {
+    GroupReader(ConsumerSource source, RecordOutput output, boolean commits) {
         this.source = source;
         this.consumer = source.consumer();
-        this.printer = printer;
-        this.console = console;
+        this.output = output;
         this.commits = commits;
     }
 
@@ -49,8 +44,7 @@ final class GroupReader {
      *
      * @param exitAtEnd whether to stop once the group has read all partitions to the current end of the range
      */
-    void read(PartitionList partitions, ReadRange range, OptionalLong max, boolean exitAtEnd) {
-        left = max.orElse(Long.MAX_VALUE);
+    void read(PartitionList partitions, ReadRange range, boolean exitAtEnd) {
         if (exitAtEnd) {
             end = Optional.of(
                     source.scanAddress(partitions).isPresent()
@@ -62,10 +56,10 @@ final class GroupReader {
         try (consumer) {
             consumer.subscribe(partitions.topics());
             boolean atEnd = false;
-            while (left > 0 && !stopping && !atEnd) {
+            while (output.hasRoom() && !stopping && !atEnd) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
                 print(records);
-                printer.flush();
+                output.flush();
                 atEnd = end.isPresent() && end.get().isReached(records.isEmpty());
                 commit();
             }
@@ -78,13 +72,12 @@ final class GroupReader {
     private void print(ConsumerRecords<byte[], byte[]> records) {
         Map<TopicPartition, Long> unprinted = new HashMap<>();
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            if (left == 0
+            if (!output.hasRoom()
                     || unprinted.containsKey(record.topicPartition())
                     || (end.isPresent() && end.get().excludes(record))) {
                 unprinted.putIfAbsent(record.topicPartition(), record.offset());
             } else {
-                printer.print(record);
-                left--;
+                output.print(record);
             }
         }
         if (!unprinted.isEmpty()) {
@@ -99,7 +92,7 @@ final class GroupReader {
                 consumer.commit();
             }
         } catch (CommitFailedException | RebalanceInProgressException | TimeoutException e) {
-            console.error(
+            output.warn(
                     "the offsets were not committed, so the group may read some records again: " + Failure.oneLine(e));
         }
     }

@@ -16,15 +16,7 @@ import java.util.Optional;
  * Prints each record as a JSON object. Bytes that are not valid UTF-8 are encoded in base64, in a field whose name ends
  * in {@code Base64}. Decoded keys and values are additional fields, so the output can still be loaded.
  */
-final class JsonRecordPrinter implements RecordPrinter {
-
-    private final Console console;
-    private final Optional<RecordDecoder> decoder;
-
-    JsonRecordPrinter(Console console, Optional<RecordDecoder> decoder) {
-        this.decoder = decoder;
-        this.console = console;
-    }
+record JsonRecordPrinter(Console console, Optional<RecordDecoder> decoder) implements RecordPrinter {
 
     @Override
     public void print(ConsumerRecord<byte[], byte[]> record) {
@@ -52,10 +44,5 @@ final class JsonRecordPrinter implements RecordPrinter {
 
     private static Json.Raw raw(Decoded decoded) {
         return new Json.Raw(decoded.toJson(false));
-    }
-
-    @Override
-    public void flush() {
-        console.flush();
     }
 }

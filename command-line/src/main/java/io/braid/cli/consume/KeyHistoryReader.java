@@ -14,63 +14,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.record.TimestampType;
 
-/** Prints the records of one key from a topic's index, and polls the index for new ones. Confined to one thread. */
-final class KeyHistoryReader {
-    private static final int PAGE_RECORDS = 10_000;
+/**
+ * Prints the records of one key from a topic's index, and polls the index for new ones. Confined to one thread.
+ *
+ * @param history selects the topic, the key and the partitions
+ */
+record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery history) {
+    static final int PAGE_RECORDS = 10_000;
     private static final long POLL_MS = 100;
 
-    private final Function<KeyQuery, KeyPage> index;
-    private final RecordPrinter printer;
-    private final Consumer<String> warnings;
-    private final KeyQuery history;
-
-    /** The position and the maximum number of the records that are left to print. */
-    record Rest(KeyPosition position, long max) {
-        boolean contains(ConsumerRecord<byte[], byte[]> record) {
-            return record.offset() >= position.offsets().getOrDefault(record.partition(), 0L);
-        }
-    }
-
     /**
-     * @param index performs a read, and blocks
-     * @param partition the only partition to read, or {@link KeyQuery#ALL_PARTITIONS}
-     */
-    KeyHistoryReader(
-            Function<KeyQuery, KeyPage> index,
-            RecordPrinter printer,
-            Consumer<String> warnings,
-            String topic,
-            int partition,
-            byte[] key) {
-        this.index = index;
-        this.printer = printer;
-        this.warnings = warnings;
-        this.history = KeyQuery.history(topic, key, PAGE_RECORDS).inPartition(partition);
-    }
-
-    /**
-     * Prints up to {@code max} records. A start before the end counts the key's records, in all partitions together.
+     * Prints records until a limit is reached. A start before the end counts the key's records, in all partitions together.
      *
-     * @return the rest of the read if the topic has lost its index meanwhile
+     * @return the position of the remaining records if the topic has lost its index meanwhile
      */
-    Optional<Rest> read(ReadRange range, long max, boolean exitAtEnd) {
+    Optional<KeyPosition> read(ReadRange range, boolean exitAtEnd) {
         KeyQuery query = start(range);
         Set<Integer> ended = new HashSet<>();
         boolean filtered = false;
-        for (long left = max; left > 0; ) {
+        while (output.hasRoom()) {
             KeyPage page;
             try {
-                page = index.apply(query.withLimits(
-                        filtered ? PAGE_RECORDS : (int) Math.min(left, PAGE_RECORDS), query.maxBytes()));
+                int records = filtered ? PAGE_RECORDS : (int) Math.min(output.left(), PAGE_RECORDS);
+                page = source.readKey(query.withLimits(records, query.maxBytes()));
             } catch (InvalidConfigurationException e) {
-                return Optional.of(new Rest(query.position().orElseThrow(() -> e), left));
+                return Optional.of(query.position().orElseThrow(() -> e));
             } catch (TimeoutException e) {
                 if (exitAtEnd) {
                     throw e;
@@ -78,30 +51,23 @@ final class KeyHistoryReader {
                 continue; // a follower outlasts an outage or a rebuild of the index
             }
             if (page.overtaken()) {
-                warnings.accept("warning: records were deleted before they were read; some may have had the key");
+                output.warn("warning: records were deleted before they were read; some may have had the key");
             }
             if (page.truncated()) {
-                warnings.accept(
-                        "warning: the log has lost records that were already read; continuing where it diverges");
+                output.warn("warning: the log has lost records that were already read; continuing where it diverges");
             }
             for (KeyRecord record : page.records()) {
                 if (range.endsBefore(record.timestampMs())) {
                     ended.add(record.partition());
-                } else if (left > 0 && !ended.contains(record.partition())) {
-                    ConsumerRecord<byte[], byte[]> consumed = toConsumed(record);
-                    if (printer.accepts(consumed)) {
-                        printer.print(consumed);
-                        left--;
-                    } else {
-                        filtered = true;
-                    }
+                } else if (!ended.contains(record.partition())) {
+                    filtered |= !output.offer(toConsumed(record));
                 }
             }
-            printer.flush();
+            output.flush();
             if (!page.more() && exitAtEnd) {
                 break;
             }
-            if (!page.more() && left > 0) {
+            if (!page.more() && output.hasRoom()) {
                 KafkaFutures.pause(POLL_MS);
             }
             Map<Integer, Long> next = new HashMap<>(page.next().offsets());
@@ -127,7 +93,7 @@ final class KeyHistoryReader {
         KeyQuery backward = history.backward(true);
         for (long left = count; ; ) {
             int records = (int) Math.min(Math.max(1, left), PAGE_RECORDS);
-            KeyPage page = index.apply(backward.withLimits(records, backward.maxBytes()));
+            KeyPage page = source.readKey(backward.withLimits(records, backward.maxBytes()));
             left -= page.records().size();
             if (left < 0) { // a read needs at least one record, which a start at the end must not repeat
                 Map<Integer, Long> end = new HashMap<>(page.next().offsets());

@@ -43,10 +43,11 @@ final class OutputOptions {
         if (json) {
             return new JsonRecordPrinter(console, decoder);
         }
+        boolean terminal = Progress.isTerminal(1);
+        Optional<byte[]> separator = keySeparator.map(text -> text.getBytes(StandardCharsets.UTF_8));
         RecordPrinter printer = format.isPresent()
-                ? new FormatRecordPrinter(console, format.get(), Progress.isTerminal(1))
-                : new PlainRecordPrinter(
-                        console, keySeparator.map(text -> text.getBytes(StandardCharsets.UTF_8)), noFinalNewline);
+                ? new FormatRecordPrinter(console, format.get(), terminal)
+                : new PlainRecordPrinter(console, separator, noFinalNewline, terminal);
         return decoder.isPresent() ? new DecodingPrinter(printer, decoder.get(), console) : printer;
     }
 }

@@ -1,12 +1,8 @@
 package io.braid.cli.consume;
 
 import io.braid.cli.console.Console;
-import io.braid.cli.console.OutputClosedException;
-import io.braid.cli.console.Progress;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.protocol.text.ControlCharacters;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -15,6 +11,8 @@ import java.util.Optional;
  * characters other than newline and tab are escaped.
  */
 final class PlainRecordPrinter implements RecordPrinter {
+
+    private static final byte[] NEWLINE = {'\n'};
 
     private final Console console;
     private final byte[] keySeparator;
@@ -28,10 +26,6 @@ final class PlainRecordPrinter implements RecordPrinter {
      * @param keySeparator printed after the key; empty to omit keys
      * @param newlineBetween whether newlines go between records instead of after each
      */
-    PlainRecordPrinter(Console console, Optional<byte[]> keySeparator, boolean newlineBetween) {
-        this(console, keySeparator, newlineBetween, Progress.isTerminal(1));
-    }
-
     PlainRecordPrinter(Console console, Optional<byte[]> keySeparator, boolean newlineBetween, boolean terminal) {
         this.terminal = terminal;
         this.console = console;
@@ -41,38 +35,28 @@ final class PlainRecordPrinter implements RecordPrinter {
 
     @Override
     public void print(ConsumerRecord<byte[], byte[]> record) {
-        OutputStream out = console.out();
-        try {
-            if (newlineBetween && !first) {
-                out.write('\n');
-            }
-            first = false;
-            if (keySeparator != null) {
-                write(out, record.key());
-                out.write(keySeparator);
-            }
-            write(out, record.value());
-            if (!newlineBetween) {
-                out.write('\n');
-            }
-        } catch (IOException e) {
-            throw new OutputClosedException(e);
+        if (newlineBetween && !first) {
+            console.write(NEWLINE);
+        }
+        first = false;
+        if (keySeparator != null) {
+            write(record.key());
+            console.write(keySeparator);
+        }
+        write(record.value());
+        if (!newlineBetween) {
+            console.write(NEWLINE);
         }
     }
 
-    private void write(OutputStream out, byte[] bytes) throws IOException {
+    private void write(byte[] bytes) {
         if (bytes != null) {
-            out.write(terminal ? escaped(bytes) : bytes);
+            console.write(terminal ? escaped(bytes) : bytes);
         }
     }
 
     static byte[] escaped(byte[] bytes) {
         return ControlCharacters.escapeExcept(new String(bytes, StandardCharsets.UTF_8), "\n\t")
                 .getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public void flush() {
-        console.flush();
     }
 }

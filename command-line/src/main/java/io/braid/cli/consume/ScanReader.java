@@ -7,53 +7,41 @@ import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.OffsetReset;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Reads wide topics without a group, with a consumer that scans their shards instead of naming partitions. Confined to one thread. */
-final class ScanReader {
+/**
+ * Reads wide topics without a group, with a consumer that scans their shards instead of naming partitions. Confined to one thread.
+ *
+ * @param byOffset reads the existing records if each partition's start requires a lookup
+ */
+record ScanReader(ConsumerBuilder<byte[], byte[]> builder, RecordOutput output, TopicReader byOffset) {
     private static final Duration POLL = Duration.ofMillis(250);
 
-    private final ConsumerBuilder<byte[], byte[]> builder;
-    private final RecordPrinter printer;
-    private final TopicReader byOffset;
-
-    /** @param byOffset reads the existing records if each partition's start requires a lookup */
-    ScanReader(ConsumerBuilder<byte[], byte[]> builder, RecordPrinter printer, TopicReader byOffset) {
-        this.builder = builder;
-        this.printer = printer;
-        this.byOffset = byOffset;
-    }
-
     /** Prints records until a limit is reached. With {@code exitAtEnd}, it may also print some that arrive meanwhile. */
-    void read(PartitionList partitions, ReadRange range, OptionalLong max, boolean exitAtEnd) {
+    void read(PartitionList partitions, ReadRange range, boolean exitAtEnd) {
         boolean earliest = range.start().equals(StartOffset.EARLIEST);
         if (!range.needsStartLookup()) {
             try (Consumer<byte[], byte[]> consumer =
                     open(partitions, earliest ? OffsetReset.earliest() : OffsetReset.latest())) {
-                print(
-                        consumer,
-                        beforeEndTime(partitions, range),
-                        max.orElse(Long.MAX_VALUE),
-                        exitAtEnd ? consumer.markEnd() : () -> false);
+                print(consumer, beforeEndTime(partitions, range), exitAtEnd ? consumer.markEnd() : () -> false);
             }
         } else if (exitAtEnd) {
             byOffset.assign(partitions, range);
-            byOffset.read(max, true);
+            byOffset.read(true);
         } else {
-            catchUpAndFollow(partitions, range, max);
+            catchUpAndFollow(partitions, range);
         }
     }
 
     /** The scan starts before the end offsets are looked up, so that no record falls between the two readers. */
-    private void catchUpAndFollow(PartitionList partitions, ReadRange range, OptionalLong max) {
+    private void catchUpAndFollow(PartitionList partitions, ReadRange range) {
         try (Consumer<byte[], byte[]> consumer = open(partitions, OffsetReset.latest())) {
-            print(consumer, record -> false, Long.MAX_VALUE, consumer.markEnd());
+            print(consumer, record -> false, consumer.markEnd());
             byOffset.assign(partitions, range);
-            byOffset.read(max, true);
+            byOffset.read(true);
             byOffset.unassign();
-            print(consumer, byOffset::isUnread, byOffset.left(), () -> false);
+            print(consumer, byOffset::isUnread, () -> false);
         }
     }
 
@@ -78,17 +66,14 @@ final class ScanReader {
     private void print(
             Consumer<byte[], byte[]> consumer,
             Predicate<ConsumerRecord<byte[], byte[]>> wanted,
-            long max,
             BooleanSupplier atEnd) {
-        long left = max;
-        while (left > 0 && !atEnd.getAsBoolean()) {
+        while (output.hasRoom() && !atEnd.getAsBoolean()) {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                if (left > 0 && wanted.test(record) && printer.accepts(record)) {
-                    printer.print(record);
-                    left--;
+                if (wanted.test(record)) {
+                    output.offer(record);
                 }
             }
-            printer.flush();
+            output.flush();
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.braid.cli.consume;
 
-import io.braid.cli.console.Console;
 import io.braid.client.consumer.AcknowledgementFailedException;
 import io.braid.client.consumer.Delivery;
 import io.braid.client.consumer.ShareConsumer;
@@ -19,16 +18,12 @@ final class ShareGroupReader implements ShareHandler<byte[], byte[]> {
     private static final Duration MAX_STOP = Duration.ofSeconds(5);
 
     private final ShareConsumer<byte[], byte[]> consumer;
-    private final RecordPrinter printer;
-    private final Console console;
+    private final RecordOutput output;
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
-    private long left; // the number of records left to print
 
-    ShareGroupReader(ShareConsumer<byte[], byte[]> consumer, RecordPrinter printer, Console console, long max) {
+    ShareGroupReader(ShareConsumer<byte[], byte[]> consumer, RecordOutput output) {
         this.consumer = consumer;
-        this.printer = printer;
-        this.console = console;
-        this.left = max;
+        this.output = output;
     }
 
     /** Prints records until the limit is reached or the process is asked to stop, and then closes the consumer. */
@@ -52,13 +47,13 @@ final class ShareGroupReader implements ShareHandler<byte[], byte[]> {
     @Override
     public void handle(Delivery<byte[], byte[]> delivery) {
         try {
-            printer.print(delivery.record());
-            printer.flush();
+            output.print(delivery.record());
+            output.flush();
         } catch (RuntimeException e) {
             delivery.release();
             fail(e);
         }
-        if (--left == 0) {
+        if (output.left() == 0) {
             consumer.stop();
         }
     }
@@ -66,7 +61,7 @@ final class ShareGroupReader implements ShareHandler<byte[], byte[]> {
     @Override
     public void onError(RuntimeException error) {
         if (error instanceof AcknowledgementFailedException || error instanceof RetriableException) {
-            console.error(error.getMessage());
+            output.warn(error.getMessage());
         } else {
             fail(error);
         }

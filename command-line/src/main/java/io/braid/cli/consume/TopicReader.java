@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -30,7 +29,7 @@ final class TopicReader {
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final RecordSource source;
-    private final RecordPrinter printer;
+    private final RecordOutput output;
     private final Progress progress;
     private PartitionList partitions;
     private ReadRange range;
@@ -38,16 +37,15 @@ final class TopicReader {
     private OffsetArray next; // the next offset to read, per partition
     private OffsetArray ends; // the last known end offset, per partition
     private boolean mayBeView;
-    private long left; // the number of records left to print
 
     /**
      * Creates a reader.
      *
      * @param progress counts the scanned partitions; closed before records are printed
      */
-    TopicReader(RecordSource source, RecordPrinter printer, Progress progress) {
+    TopicReader(RecordSource source, RecordOutput output, Progress progress) {
         this.source = source;
-        this.printer = printer;
+        this.output = output;
         this.progress = progress;
     }
 
@@ -125,23 +123,21 @@ final class TopicReader {
     /**
      * Prints records until a limit is reached.
      *
-     * @param max the number of records to print, or empty for no limit
      * @param exitAtEnd whether to stop at the end offset that each partition had when it was first scanned
      */
-    void read(OptionalLong max, boolean exitAtEnd) {
-        left = max.orElse(Long.MAX_VALUE);
+    void read(boolean exitAtEnd) {
         if (partitions.size() <= CHUNK_SIZE) {
             read(IntStream.range(0, partitions.size()).toArray(), exitAtEnd, exitAtEnd);
             return;
         }
-        for (int from = 0; left > 0 && from < partitions.size(); from += CHUNK_SIZE) {
+        for (int from = 0; output.hasRoom() && from < partitions.size(); from += CHUNK_SIZE) {
             if (from == scanned) {
                 scanNextChunk();
             }
             readNewRecords(from, Math.min(partitions.size(), from + CHUNK_SIZE), exitAtEnd);
         }
         progress.close();
-        while (left > 0 && !exitAtEnd) {
+        while (output.hasRoom() && !exitAtEnd) {
             long beganNs = System.nanoTime();
             for (int from = 0; from < partitions.size(); from += CHUNK_SIZE) {
                 fetchEndOffsets(
@@ -159,11 +155,6 @@ final class TopicReader {
         source.assign(List.of());
     }
 
-    /** Returns the number of records that the last read could still have printed. */
-    long left() {
-        return left;
-    }
-
     /** Returns whether a record follows those that a read to the end has printed. */
     boolean isUnread(ConsumerRecord<byte[], byte[]> record) {
         return record.offset() >= ends.get(partitions.indexOf(record.topicPartition()));
@@ -173,7 +164,7 @@ final class TopicReader {
     private boolean readNewRecords(int from, int to, boolean notBeyond) {
         boolean any = false;
         int index = from;
-        while (left > 0 && index < to) {
+        while (output.hasRoom() && index < to) {
             List<Integer> chunk = new ArrayList<>();
             for (; index < to && chunk.size() < CHUNK_SIZE; index++) {
                 if (next.get(index) < ends.get(index)) {
@@ -204,7 +195,7 @@ final class TopicReader {
             source.seek(chunk.get(i), next.get(indexes[i]));
         }
         int atEnd = 0; // the partitions below this index have reached their end
-        while (left > 0) {
+        while (output.hasRoom()) {
             while (untilEnds
                     && atEnd < indexes.length
                     && source.position(chunk.get(atEnd)) >= ends.get(indexes[atEnd])) {
@@ -214,15 +205,11 @@ final class TopicReader {
                 break;
             }
             for (ConsumerRecord<byte[], byte[]> record : source.poll(POLL)) {
-                if (left == 0) {
-                    break;
-                }
-                if ((!notBeyond || !isUnread(record)) && printer.accepts(record)) {
-                    printer.print(record);
-                    left--;
+                if (!notBeyond || !isUnread(record)) {
+                    output.offer(record);
                 }
             }
-            printer.flush();
+            output.flush();
         }
     }
 }

@@ -74,9 +74,14 @@ class TopicReaderTest {
     }
 
     private static TopicReader reader(MockConsumer<byte[], byte[]> consumer, TestConsole console) {
+        return reader(new MockedRecords(consumer), console, Long.MAX_VALUE);
+    }
+
+    private static TopicReader reader(RecordSource source, TestConsole console, long max) {
+        RecordPrinter printer = new PlainRecordPrinter(console.console(), Optional.empty(), false, false);
         return new TopicReader(
-                new MockedRecords(consumer),
-                new PlainRecordPrinter(console.console(), Optional.empty(), false),
+                source,
+                new RecordOutput(console.console(), printer, max),
                 Progress.ofWork(console.console(), "partitions"));
     }
 
@@ -95,7 +100,7 @@ class TopicReaderTest {
             assign(reader, new MockedRecords(consumer), "t", List.of(), start);
             fill(consumer, 25);
 
-            reader.read(OptionalLong.empty(), true);
+            reader.read(true);
         }
 
         assertThat(console.out().lines())
@@ -171,12 +176,9 @@ class TopicReaderTest {
 
     private static TestConsole readFromOneBeforeTheEnd(Wide topic, OptionalLong max) {
         TestConsole console = new TestConsole();
-        TopicReader reader = new TopicReader(
-                topic,
-                new PlainRecordPrinter(console.console(), Optional.empty(), false),
-                Progress.ofWork(console.console(), "partitions"));
+        TopicReader reader = reader(topic, console, max.orElse(Long.MAX_VALUE));
         assign(reader, topic, "t", List.of(), "-1");
-        reader.read(max, true);
+        reader.read(true);
         return console;
     }
 
@@ -207,11 +209,11 @@ class TopicReaderTest {
     void stopsAfterMaxRecords() {
         TestConsole console = new TestConsole();
         try (MockConsumer<byte[], byte[]> consumer = consumer(2)) {
-            TopicReader reader = reader(consumer, console);
+            TopicReader reader = reader(new MockedRecords(consumer), console, 3);
             assign(reader, new MockedRecords(consumer), "t", List.of(1), "earliest");
             fill(consumer, 20);
 
-            reader.read(OptionalLong.of(3), false);
+            reader.read(false);
         }
 
         assertThat(console.out()).isEqualTo("1-10\n1-11\n1-12\n");
@@ -250,9 +252,9 @@ class TopicReaderTest {
         TestConsole between = new TestConsole();
         byte[] separator = {':'};
         for (var record : List.of(keyed, tombstone)) {
-            new PlainRecordPrinter(after.console(), Optional.of(separator), false).print(record);
+            new PlainRecordPrinter(after.console(), Optional.of(separator), false, false).print(record);
         }
-        PlainRecordPrinter printer = new PlainRecordPrinter(between.console(), Optional.empty(), true);
+        PlainRecordPrinter printer = new PlainRecordPrinter(between.console(), Optional.empty(), true, false);
         printer.print(keyed);
         printer.print(keyed);
 
