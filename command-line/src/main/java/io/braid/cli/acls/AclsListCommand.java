@@ -3,6 +3,7 @@ package io.braid.cli.acls;
 import io.braid.broker.handler.PageCollector.Page;
 import io.braid.broker.operations.Listings;
 import io.braid.cli.connection.ClientCommand;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.MergedPages;
 import io.braid.cli.connection.PageClient;
 import io.braid.protocol.page.PageApis;
@@ -44,7 +45,7 @@ final class AclsListCommand extends ClientCommand {
                     .build(ApiKeys.DESCRIBE_ACLS.latestVersion())
                     .data();
             filters.add(
-                    after -> PageClient.await(listings.page(PageApis.ACLS, after, request, AclsListCommand::sorted)));
+                    after -> KafkaFutures.await(listings.page(PageApis.ACLS, after, request, AclsListCommand::sorted)));
         }
         MergedPages.forEach(filters, AclLines.ORDER, this::printAcl);
     }

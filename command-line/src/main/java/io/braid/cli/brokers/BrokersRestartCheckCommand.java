@@ -21,13 +21,8 @@ final class BrokersRestartCheckCommand extends OperatorCommand {
     protected void run(OperatorClient client) {
         List<RestartCheck.Reason> reasons = client.restartCheck(id);
         if (json()) {
-            print(Fields.of("broker", id)
-                    .with("safe", reasons.isEmpty())
-                    .with(
-                            "reasons",
-                            reasons.stream()
-                                    .map(reason -> Map.of("kind", reason.kind(), "message", reason.message()))
-                                    .toList()));
+            var rows = reasons.stream().map(reason -> Map.of("kind", reason.kind(), "message", reason.message()));
+            print(Fields.of("broker", id).with("safe", reasons.isEmpty()).with("reasons", rows));
         } else if (reasons.isEmpty()) {
             console.line("broker " + id + " may be stopped");
         } else {

@@ -66,13 +66,7 @@ final class AdminTopicCatalog implements TopicCatalog {
                     .topicNameValues();
             for (Listing topic : some) {
                 try {
-                    List<TopicPartitionInfo> partitions =
-                            KafkaFutures.await(described.get(topic.name())).partitions();
-                    each.accept(new Summary(
-                            topic,
-                            partitions.size(),
-                            partitions.get(0).replicas().size(),
-                            Map.of()));
+                    each.accept(summary(KafkaFutures.await(described.get(topic.name())), Map.of()));
                 } catch (UnknownTopicOrPartitionException e) {
                     // The topic was deleted after the listing.
                 }
@@ -92,8 +86,7 @@ final class AdminTopicCatalog implements TopicCatalog {
             Config settings;
             try {
                 ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-                description = KafkaFutures.await(
-                        admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+                description = description(topic);
                 settings = KafkaFutures.await(
                         admin.describeConfigs(List.of(resource), new DescribeConfigsOptions().includeSynonyms(true))
                                 .values()
@@ -108,21 +101,13 @@ final class AdminTopicCatalog implements TopicCatalog {
 
     @Override
     public long count(String prefix, Progress progress) {
-        long[] count = {0};
-        list(prefix, topic -> count[0] += topic.internal() ? 0 : 1);
-        return count[0];
+        return externalNames(prefix).size();
     }
 
     @Override
     public long delete(String prefix, Progress progress, BiConsumer<String, Throwable> failed) {
-        List<String> names = new ArrayList<>();
-        list(prefix, topic -> {
-            if (!topic.internal()) {
-                names.add(topic.name());
-            }
-        });
         long deleted = 0;
-        for (List<String> some : Chunks.of(names, DELETE_BATCH_SIZE)) {
+        for (List<String> some : Chunks.of(externalNames(prefix), DELETE_BATCH_SIZE)) {
             for (Map.Entry<String, KafkaFuture<Void>> outcome :
                     admin.deleteTopics(some).topicNameValues().entrySet()) {
                 try {
@@ -142,11 +127,7 @@ final class AdminTopicCatalog implements TopicCatalog {
     @Override
     public OptionalInt findPartitionCount(String topic) {
         try {
-            return OptionalInt.of(KafkaFutures.await(admin.describeTopics(List.of(topic))
-                            .topicNameValues()
-                            .get(topic))
-                    .partitions()
-                    .size());
+            return OptionalInt.of(description(topic).partitions().size());
         } catch (UnknownTopicOrPartitionException e) {
             return OptionalInt.empty();
         }
@@ -167,12 +148,27 @@ final class AdminTopicCatalog implements TopicCatalog {
         return settings;
     }
 
-    private static void visitTopic(TopicDescription topic, Map<String, String> settings, Visitor visitor) {
+    private List<String> externalNames(String prefix) {
+        List<String> names = new ArrayList<>();
+        listExternal(prefix, topic -> names.add(topic.name()));
+        return names;
+    }
+
+    private TopicDescription description(String topic) {
+        return KafkaFutures.await(
+                admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+    }
+
+    private static Summary summary(TopicDescription topic, Map<String, String> settings) {
         Listing listing = new Listing(topic.name(), topic.topicId(), topic.isInternal(), Optional.empty());
         List<TopicPartitionInfo> partitions = topic.partitions();
-        visitor.onTopic(new Summary(
-                listing, partitions.size(), partitions.get(0).replicas().size(), settings));
-        for (TopicPartitionInfo one : partitions) {
+        return new Summary(
+                listing, partitions.size(), partitions.get(0).replicas().size(), settings);
+    }
+
+    private static void visitTopic(TopicDescription topic, Map<String, String> settings, Visitor visitor) {
+        visitor.onTopic(summary(topic, settings));
+        for (TopicPartitionInfo one : topic.partitions()) {
             int leader = one.leader() == null || one.leader().isEmpty()
                     ? -1
                     : one.leader().id();

@@ -13,6 +13,7 @@ import io.braid.protocol.ViewTag;
 import io.braid.protocol.page.DeletePrefixRequest;
 import io.braid.protocol.page.DeletePrefixResponse;
 import io.braid.protocol.page.PageApis;
+import io.braid.protocol.page.PartitionCursor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -76,17 +77,12 @@ final class PagedTopicCatalog implements TopicCatalog {
 
     @Override
     public void summarize(String prefix, Consumer<Summary> each) {
-        forEachTopic(
-                prefix,
-                (topic, truncated) -> each.accept(new Summary(
-                        listing(topic),
-                        truncated
-                                ? findPartitionCount(topic.name()).orElse(0)
-                                : topic.partitions().size(),
-                        topic.partitions().isEmpty()
-                                ? 0
-                                : topic.partitions().get(0).replicaNodes().size(),
-                        Map.of())));
+        forEachTopic(prefix, (topic, truncated) -> {
+            int partitions = truncated
+                    ? findPartitionCount(topic.name()).orElse(0)
+                    : topic.partitions().size();
+            each.accept(summary(topic, partitions, Map.of()));
+        });
     }
 
     /** Visits each topic once, and reports whether the page omits some of its partitions. */
@@ -116,88 +112,76 @@ final class PagedTopicCatalog implements TopicCatalog {
     @Override
     public void describe(Collection<String> names, String prefix, boolean allSettings, Visitor visitor) {
         if (names.isEmpty()) {
-            new Walk(List.of(), prefix, allSettings, visitor).run();
+            walk(List.of(), prefix, allSettings, visitor);
             return;
         }
         List<String> sorted = List.copyOf(new TreeSet<>(names));
         for (List<String> some : Chunks.of(sorted, NAMES_PER_REQUEST)) {
-            new Walk(some, "", allSettings, visitor).run();
+            walk(some, "", allSettings, visitor);
         }
     }
 
-    /** Iterates over the named topics, or over all topics with a prefix. */
-    private final class Walk {
-        private final List<String> names;
-        private final String prefix;
-        private final boolean allSettings;
-        private final Visitor visitor;
-
-        Walk(List<String> names, String prefix, boolean allSettings, Visitor visitor) {
-            this.names = names;
-            this.prefix = prefix;
-            this.allSettings = allSettings;
-            this.visitor = visitor;
-        }
-
-        void run() {
-            String topic = prefix;
-            int partition = 0;
-            do {
-                String first = topic;
-                List<String> left = names.stream()
-                        .filter(name -> name.compareTo(first) >= 0)
-                        .toList();
-                DescribeTopicPartitionsResponseData page = page(left, topic, partition);
-                boolean more = page.nextCursor() != null;
-                String next = more ? page.nextCursor().topicName() : "";
-                visitPage(
-                        page,
-                        partition > 0 ? topic : "",
-                        next,
-                        more ? page.nextCursor().partitionIndex() : 0);
-                topic = next;
-                partition = more ? page.nextCursor().partitionIndex() : 0;
-            } while (!topic.isEmpty() && topic.startsWith(prefix));
-        }
-
-        /**
-         * Passes the contents of a page to the visitor.
-         *
-         * @param started the topic that the previous page left unfinished
-         * @param next the topic at which the next page starts
-         * @param nextPartition the partition at which the next page starts
-         */
-        private void visitPage(
-                DescribeTopicPartitionsResponseData page, String started, String next, int nextPartition) {
-            List<String> newTopics = new ArrayList<>();
-            List<DescribeTopicPartitionsResponseTopic> wanted = page.topics().stream()
+    /** Visits the named topics, or all topics with a prefix. */
+    private void walk(List<String> names, String prefix, boolean allSettings, Visitor visitor) {
+        PartitionCursor from = new PartitionCursor(prefix, 0);
+        do {
+            String first = from.topic();
+            List<String> left =
+                    names.stream().filter(name -> name.compareTo(first) >= 0).toList();
+            DescribeTopicPartitionsResponseData page = page(left, first, from.partition());
+            PartitionCursor next = page.nextCursor() == null
+                    ? PartitionCursor.START
+                    : new PartitionCursor(
+                            page.nextCursor().topicName(), page.nextCursor().partitionIndex());
+            List<DescribeTopicPartitionsResponseTopic> topics = page.topics().stream()
                     .filter(topic -> topic.name().startsWith(prefix))
                     .toList();
-            for (DescribeTopicPartitionsResponseTopic topic : wanted) {
-                if (topic.errorCode() == Errors.NONE.code() && !topic.name().equals(started)) {
+            List<String> newTopics = new ArrayList<>();
+            for (DescribeTopicPartitionsResponseTopic topic : topics) {
+                if (topic.errorCode() == Errors.NONE.code() && !isInside(from, topic)) {
                     newTopics.add(topic.name());
                 }
             }
             Map<String, Map<String, String>> settings =
                     newTopics.isEmpty() ? Map.of() : settings(newTopics, allSettings);
-            for (DescribeTopicPartitionsResponseTopic topic : wanted) {
-                boolean unfinished = topic.name().equals(next) && nextPartition > 0;
-                if (topic.errorCode() != Errors.NONE.code()) {
-                    visitor.onFailure(
-                            topic.name(), Errors.forCode(topic.errorCode()).exception());
-                    continue;
-                }
-                if (!topic.name().equals(started)) {
-                    visitor.onTopic(summary(topic, unfinished, settings.getOrDefault(topic.name(), Map.of())));
-                }
-                for (DescribeTopicPartitionsResponsePartition one : topic.partitions()) {
-                    visitor.onPartition(
-                            new Partition(one.partitionIndex(), one.leaderId(), one.replicaNodes(), one.isrNodes()));
-                }
-                if (!unfinished) {
-                    visitor.onEnd();
-                }
+            for (DescribeTopicPartitionsResponseTopic topic : topics) {
+                visit(topic, from, next, settings.getOrDefault(topic.name(), Map.of()), visitor);
             }
+            from = next;
+        } while (!from.topic().isEmpty() && from.topic().startsWith(prefix));
+    }
+
+    /** Returns whether a page boundary splits a topic. */
+    private static boolean isInside(PartitionCursor boundary, DescribeTopicPartitionsResponseTopic topic) {
+        return boundary.partition() > 0 && boundary.topic().equals(topic.name());
+    }
+
+    /** Passes the part of a topic that lies between two page boundaries to the visitor. */
+    private void visit(
+            DescribeTopicPartitionsResponseTopic topic,
+            PartitionCursor from,
+            PartitionCursor next,
+            Map<String, String> settings,
+            Visitor visitor) {
+        if (topic.errorCode() != Errors.NONE.code()) {
+            visitor.onFailure(topic.name(), Errors.forCode(topic.errorCode()).exception());
+            return;
+        }
+        boolean unfinished = isInside(next, topic);
+        if (!isInside(from, topic)) {
+            visitor.onTopic(summary(
+                    topic,
+                    unfinished
+                            ? partitionCount(topic.name())
+                            : topic.partitions().size(),
+                    settings));
+        }
+        for (DescribeTopicPartitionsResponsePartition one : topic.partitions()) {
+            visitor.onPartition(
+                    new Partition(one.partitionIndex(), one.leaderId(), one.replicaNodes(), one.isrNodes()));
+        }
+        if (!unfinished) {
+            visitor.onEnd();
         }
     }
 
@@ -206,10 +190,8 @@ final class PagedTopicCatalog implements TopicCatalog {
         return pages.countPartitions(topic);
     }
 
-    private Summary summary(
-            DescribeTopicPartitionsResponseTopic topic, boolean unfinished, Map<String, String> settings) {
-        int partitions =
-                unfinished ? partitionCount(topic.name()) : topic.partitions().size();
+    private static Summary summary(
+            DescribeTopicPartitionsResponseTopic topic, int partitions, Map<String, String> settings) {
         int replicas = topic.partitions().isEmpty()
                 ? 0
                 : topic.partitions().get(0).replicaNodes().size();
@@ -259,7 +241,7 @@ final class PagedTopicCatalog implements TopicCatalog {
     private List<DescribeConfigsResult> describeConfigs(Collection<String> topics, Map<String, List<String>> keys) {
         ConfigQuery query = new ConfigQuery(!keys.isEmpty(), false);
         topics.forEach(name -> query.add(ConfigResource.Type.TOPIC, name, keys.getOrDefault(name, List.of())));
-        List<DescribeConfigsResult> results = PageClient.await(query.send(pages.anyBroker("the topic configs")));
+        List<DescribeConfigsResult> results = KafkaFutures.await(query.send(pages.anyBroker("the topic configs")));
         for (DescribeConfigsResult result : results) {
             Errors error = Errors.forCode(result.errorCode());
             if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) { // the topic was just deleted
@@ -284,7 +266,7 @@ final class PagedTopicCatalog implements TopicCatalog {
         boolean done = false;
         while (!done) {
             DeletePrefixRequest request = new DeletePrefixRequest(prefix, after, DELETION_MS);
-            DeletePrefixResponse page = PageClient.await(
+            DeletePrefixResponse page = KafkaFutures.await(
                     pages.anyBroker("a page").request(request, PageApis.VERSION, DeletePrefixResponse.class));
             if (page.error() == Errors.THROTTLING_QUOTA_EXCEEDED) {
                 KafkaFutures.pause(1000);

@@ -50,6 +50,15 @@ public interface TopicCatalog extends AutoCloseable {
     /** Lists all topics whose names start with {@code prefix}, including internal topics. */
     void list(String prefix, Consumer<Listing> each);
 
+    /** Like {@link #list}, without internal topics. */
+    default void listExternal(String prefix, Consumer<Listing> each) {
+        list(prefix, topic -> {
+            if (!topic.internal()) {
+                each.accept(topic);
+            }
+        });
+    }
+
     /** Like {@link #list}, with the partition count and replication factor of each topic, but without settings. */
     void summarize(String prefix, Consumer<Summary> each);
 

@@ -6,6 +6,7 @@ import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.broker.operations.Estimate;
 import io.braid.broker.operations.RetentionChange;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
 import io.braid.image.TopicScope;
@@ -72,7 +73,7 @@ public record TopicEffects(ClientOptions options) {
                 PageClient pages = new PageClient(options, TIMEOUT)) {
             DeletionEstimates estimates = new DeletionEstimates(
                     pages.brokers().stream().map(pages::broker).toList(), System.currentTimeMillis());
-            return PageClient.await(query.apply(estimates, sample.apply(catalog)));
+            return KafkaFutures.await(query.apply(estimates, sample.apply(catalog)));
         } catch (RuntimeException e) {
             return new Estimate(0, true, "may delete records that could not be counted").withCaveat(Failure.oneLine(e));
         }
@@ -83,14 +84,12 @@ public record TopicEffects(ClientOptions options) {
         List<String> names = new ArrayList<>();
         SplittableRandom random = new SplittableRandom(0);
         int[] seen = {0};
-        catalog.list(prefix, topic -> {
-            if (!topic.internal()) {
-                int slot = random.nextInt(++seen[0]);
-                if (names.size() < SAMPLED_TOPICS) {
-                    names.add(topic.name());
-                } else if (slot < SAMPLED_TOPICS) {
-                    names.set(slot, topic.name());
-                }
+        catalog.listExternal(prefix, topic -> {
+            int slot = random.nextInt(++seen[0]);
+            if (names.size() < SAMPLED_TOPICS) {
+                names.add(topic.name());
+            } else if (slot < SAMPLED_TOPICS) {
+                names.set(slot, topic.name());
             }
         });
         return sample(catalog, names, seen[0]);

@@ -2,6 +2,7 @@ package io.braid.cli.catalog;
 
 import io.braid.broker.operations.RequestSender;
 import io.braid.broker.operations.TopicSums;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Progress;
 import io.braid.protocol.page.PartitionCursor;
@@ -24,7 +25,7 @@ public final class TopicUsage {
         TopicSum open = TopicSum.none(""); // the sum in progress, which may continue in the next range
         PartitionCursor from = PartitionCursor.START;
         do {
-            TopicSums.Range range = PageClient.await(query.range(brokers, from, PartitionCursor.START));
+            TopicSums.Range range = KafkaFutures.await(query.range(brokers, from, PartitionCursor.START));
             for (TopicSum sum : range.sums()) {
                 boolean continues = sum.prefix().equals(open.prefix());
                 if (!continues && open.topics() > 0) {

@@ -50,7 +50,7 @@ public final class BrokerRegistry implements RegistryTransport, AutoCloseable {
         SchemaRegistryRequest request = new SchemaRegistryRequest(method, path, json.getBytes(StandardCharsets.UTF_8));
         try {
             SchemaRegistryResponse response =
-                    PageClient.await(client().anyBroker("the schemas").page(request, SchemaRegistryResponse.class));
+                    KafkaFutures.await(client().anyBroker("the schemas").page(request, SchemaRegistryResponse.class));
             return new Reply(response.status(), response.body());
         } catch (UnsupportedVersionException e) {
             throw new IOException("the cluster has no built-in schema registry", e);

@@ -5,16 +5,13 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.Console;
 import io.braid.client.ClientConfig;
 import io.braid.client.network.ClientSecurity;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.CommonClientConfigs;
 import picocli.CommandLine.Mixin;
@@ -30,7 +27,7 @@ public final class ClientOptions {
             CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
             15_000);
 
-    private static final int CONNECT_TIMEOUT_MS = 5000;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final String CLIENT_ID = "braid-cli";
 
     @Mixin
@@ -170,10 +167,9 @@ public final class ClientOptions {
     private void reach() {
         String problem = "";
         for (HostPort address : brokers()) {
-            try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_TIMEOUT_MS);
-            } catch (IOException e) {
-                problem = "cannot connect to " + address + ": " + reason(e);
+            Optional<String> failure = Endpoint.probe(address, CONNECT_TIMEOUT);
+            if (failure.isPresent()) {
+                problem = "cannot connect to " + address + ": " + failure.get();
                 continue;
             }
             security.mismatch(address, properties).ifPresent(mismatch -> {
@@ -182,9 +178,5 @@ public final class ClientOptions {
             return;
         }
         throw CliException.failed(problem + bootstrap.advice(security, properties));
-    }
-
-    private static String reason(IOException e) {
-        return e instanceof UnknownHostException ? "unknown host" : e.getMessage();
     }
 }

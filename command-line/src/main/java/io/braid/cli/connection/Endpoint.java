@@ -3,6 +3,11 @@ package io.braid.cli.connection;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.InvalidValueException;
 import io.braid.cli.console.CliException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -154,5 +159,15 @@ public enum Endpoint {
             // The message below states the expected format.
         }
         throw CliException.usage(source + " must be HOST:PORT, not " + text);
+    }
+
+    /** Opens and closes a connection, and returns the reason if that fails. */
+    public static Optional<String> probe(HostPort address, Duration timeout) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), (int) timeout.toMillis());
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(e instanceof UnknownHostException ? "unknown host" : String.valueOf(e.getMessage()));
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.cli.connection;
 
 import io.braid.cli.console.Failure;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.kafka.common.errors.InterruptException;
@@ -15,7 +16,7 @@ public final class KafkaFutures {
         try {
             return response.get();
         } catch (ExecutionException e) {
-            throw Failure.root(e) instanceof RuntimeException cause ? cause : new IllegalStateException(e);
+            throw Failure.root(e) instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }

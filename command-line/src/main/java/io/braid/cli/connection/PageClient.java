@@ -4,7 +4,6 @@ import io.braid.broker.handler.PageCollector.Page;
 import io.braid.broker.operations.Listings;
 import io.braid.broker.operations.RequestSender;
 import io.braid.cli.console.CliException;
-import io.braid.cli.console.Failure;
 import io.braid.client.BrokerRequests;
 import io.braid.client.ClusterClient;
 import io.braid.client.Coordinator;
@@ -18,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -51,7 +49,7 @@ public final class PageClient implements AutoCloseable {
     }
 
     public <T> T request(String about, Function<BrokerLink, CompletableFuture<T>> query) {
-        return await(send(about, query));
+        return KafkaFutures.await(send(about, query));
     }
 
     /** Sends a request to any broker without blocking. */
@@ -70,23 +68,14 @@ public final class PageClient implements AutoCloseable {
 
     /** Returns the leader of each partition of an existing topic, or a negative number, and requests newer metadata. */
     public IntUnaryOperator leaders(String topic) {
-        TopicRoute route = await(cluster.use(topic).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        TopicRoute route = KafkaFutures.await(cluster.use(topic).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
         RoutingTable table = cluster.routing();
         cluster.refresh();
         return partition -> partition < route.partitionCount() ? table.leader(route, partition) : -1;
     }
 
-    /** Returns the result of a request, or throws the cause of its failure. */
-    public static <T> T await(CompletableFuture<T> response) {
-        try {
-            return response.join();
-        } catch (CompletionException e) {
-            throw Failure.root(e) instanceof RuntimeException cause ? cause : e;
-        }
-    }
-
     public OptionalInt countPartitions(String topic) {
-        return await(cluster.countPartitions(topic));
+        return KafkaFutures.await(cluster.countPartitions(topic));
     }
 
     /** Returns the ids of all live brokers. */
@@ -97,7 +86,7 @@ public final class PageClient implements AutoCloseable {
     /** Returns whether every broker supports the given paged API. Older Braid brokers and Kafka brokers do not. */
     public boolean supports(short api) {
         return brokers().stream()
-                .allMatch(broker -> await(cluster.askBroker(
+                .allMatch(broker -> KafkaFutures.await(cluster.askBroker(
                         broker,
                         "its API versions",
                         link -> CompletableFuture.completedFuture(
@@ -146,7 +135,7 @@ public final class PageClient implements AutoCloseable {
         AtomicBoolean partial = new AtomicBoolean();
         brokers()
                 .forEach(id -> sources.add(after -> {
-                    Page<T> page = await(pages.apply(new Listings(broker(id)), after));
+                    Page<T> page = KafkaFutures.await(pages.apply(new Listings(broker(id)), after));
                     partial.compareAndSet(false, page.partial());
                     return page;
                 }));

@@ -1,6 +1,6 @@
 package io.braid.cli.consume;
 
-import io.braid.cli.connection.PageClient;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.offsets.ViewShifts;
 import io.braid.client.ClusterClient;
 import io.braid.client.KeyReads;
@@ -64,7 +64,7 @@ final class ConsumerSource implements RecordSource {
         }
         List<CompletableFuture<OptionalInt>> counts =
                 topics.stream().map(cluster()::countPartitions).toList();
-        return counts.stream().map(PageClient::await).toList();
+        return counts.stream().map(KafkaFutures::await).toList();
     }
 
     /**
@@ -81,7 +81,7 @@ final class ConsumerSource implements RecordSource {
                 + Math.min(
                         DIRECT_ROUTE_WAIT.toNanos(),
                         config.client().requestTimeout().toNanos() / 2);
-        return PageClient.await(cluster().ask("its APIs", link -> {
+        return KafkaFutures.await(cluster().ask("its APIs", link -> {
             boolean scans = link.versions().speaks(ScanApis.SCAN_FETCH);
             if (!scans
                     && !link.versions().speaks(WatchApi.KEY)
@@ -96,7 +96,7 @@ final class ConsumerSource implements RecordSource {
 
     /** Reads a page of one key from the topic's index. */
     KeyPage readKey(KeyQuery query) {
-        return PageClient.await(KeyReads.read(cluster(), query, KEY_READ_TIMEOUT))
+        return KafkaFutures.await(KeyReads.read(cluster(), query, KEY_READ_TIMEOUT))
                 .page();
     }
 

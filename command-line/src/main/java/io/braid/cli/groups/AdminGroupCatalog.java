@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
@@ -26,16 +25,10 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * A catalog based on Kafka's admin client, for properties that only that client supports and for brokers without the
+ * A catalog based on Kafka's admin client, which it closes. It is for properties that only that client supports and for brokers without the
  * paged APIs. The group list and each group are fetched in full.
  */
-final class AdminGroupCatalog implements GroupCatalog {
-    private final GroupsClient client;
-
-    /** Creates a catalog that takes ownership of the client and closes it. */
-    AdminGroupCatalog(GroupsClient client) {
-        this.client = client;
-    }
+record AdminGroupCatalog(GroupsClient client) implements GroupCatalog {
 
     @Override
     public void list(String prefix, Collection<String> states, Collection<String> types, Consumer<Group> each) {
@@ -143,12 +136,8 @@ final class AdminGroupCatalog implements GroupCatalog {
 
     @Override
     public void committed(String group, Consumer<Map<TopicPartition, Long>> some) {
-        List<TopicPartition> partitions = client.partitionsOf(group);
-        partitions.sort(Chunks.PARTITION_ORDER);
-        for (List<TopicPartition> next : Chunks.of(partitions, Chunks.PARTITIONS)) {
-            Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
-            offsets.putAll(client.committed(group, next));
-            some.accept(offsets);
+        for (List<TopicPartition> next : Chunks.of(client.partitionsOf(group), Chunks.PARTITIONS)) {
+            some.accept(client.committed(group, next));
         }
     }
 

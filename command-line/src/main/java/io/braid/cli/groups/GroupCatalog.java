@@ -45,16 +45,16 @@ public interface GroupCatalog extends AutoCloseable {
 
     /** Receives the description of one group. */
     interface Visitor {
-        void onGroup(Summary group);
+        default void onGroup(Summary group) {}
 
         /** Receives a member and its partition count, if the coordinator reports it. All members precede the partitions. */
-        void onMember(GroupMember member, OptionalInt partitions);
+        default void onMember(GroupMember member, OptionalInt partitions) {}
 
         /** Receives a partition, in partition order. */
         void onPartition(GroupPartition partition);
 
         /** Marks the end of the group. */
-        void onEnd();
+        default void onEnd() {}
     }
 
     /**

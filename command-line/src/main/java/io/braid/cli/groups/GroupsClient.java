@@ -1,15 +1,16 @@
 package io.braid.cli.groups;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.Failure;
 import io.braid.cli.offsets.OffsetLookup;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -42,27 +43,29 @@ public final class GroupsClient implements AutoCloseable {
         return admin;
     }
 
-    /** Returns the partitions for which the group has a committed offset, in no particular order. */
+    /** Returns the partitions for which the group has a committed offset, in partition order. */
     List<TopicPartition> partitionsOf(String group) {
-        List<TopicPartition> partitions = new ArrayList<>();
-        KafkaFutures.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(group))
-                .forEach((partition, offset) -> {
-                    if (offset != null) {
-                        partitions.add(partition);
-                    }
-                });
-        return partitions;
+        var found = KafkaFutures.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(group));
+        return found.keySet().stream()
+                .filter(partition -> found.get(partition) != null)
+                .sorted(Chunks.PARTITION_ORDER)
+                .toList();
     }
 
-    /** Returns the group's committed offsets for the given partitions, omitting partitions without one. */
+    /** Returns the group's committed offsets for the given partitions, in partition order. Omits partitions without one. */
     Map<TopicPartition, Long> committed(String group, Collection<TopicPartition> partitions) {
         ListConsumerGroupOffsetsSpec some = new ListConsumerGroupOffsetsSpec().topicPartitions(partitions);
         Map<TopicPartition, OffsetAndMetadata> found = KafkaFutures.await(
                 admin.listConsumerGroupOffsets(Map.of(group, some)).partitionsToOffsetAndMetadata(group));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        found.forEach((partition, offset) -> {
-            if (offset != null) {
-                offsets.put(partition, offset.offset());
+        return offsetsOf(found, OffsetAndMetadata::offset);
+    }
+
+    /** Returns the offsets of an admin client's result in partition order, without those that it reports as null. */
+    public static <T> Map<TopicPartition, Long> offsetsOf(Map<TopicPartition, T> found, ToLongFunction<T> offset) {
+        Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
+        found.forEach((partition, value) -> {
+            if (value != null) {
+                offsets.put(partition, offset.applyAsLong(value));
             }
         });
         return offsets;

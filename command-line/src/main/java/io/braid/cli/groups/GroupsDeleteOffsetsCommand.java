@@ -10,13 +10,11 @@ import io.braid.cli.console.DryRun;
 import io.braid.cli.console.Failure;
 import io.braid.cli.topics.PartitionSelection;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.page.GroupMember;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -97,12 +95,6 @@ final class GroupsDeleteOffsetsCommand extends ClientCommand {
             this.admin = admin;
             this.selection = selection;
         }
-
-        @Override
-        public void onGroup(GroupCatalog.Summary summary) {}
-
-        @Override
-        public void onMember(GroupMember member, OptionalInt partitions) {}
 
         @Override
         public void onPartition(GroupPartition partition) {

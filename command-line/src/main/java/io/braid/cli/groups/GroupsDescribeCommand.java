@@ -30,14 +30,17 @@ final class GroupsDescribeCommand extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "All groups whose ids start with this prefix.")
     private String prefix = "";
 
+    private Progress progress;
+
     @Override
     protected void run() {
         if (!names.isEmpty() && !prefix.isEmpty()) {
             throw CliException.usage("specify group ids or --prefix, not both");
         }
         try (GroupCatalog groups = GroupCatalog.open(options, this::fail);
-                Progress progress = Progress.ofOutput(console, "partitions")) {
-            GroupCatalog.Visitor printer = json() ? new JsonPrinter(progress) : new TextPrinter(progress);
+                Progress counter = Progress.ofOutput(console, "partitions")) {
+            progress = counter;
+            GroupCatalog.Visitor printer = json() ? new JsonPrinter() : new TextPrinter();
             if (names.isEmpty()) {
                 groups.list(prefix, Set.of(), Set.of(), group -> describe(groups, group.id(), printer));
             } else {
@@ -78,12 +81,7 @@ final class GroupsDescribeCommand extends ClientCommand {
 
     /** Streams its output, because a group can have very many partitions and members. */
     private final class TextPrinter implements GroupCatalog.Visitor {
-        private final Progress progress;
         private boolean share;
-
-        TextPrinter(Progress progress) {
-            this.progress = progress;
-        }
 
         @Override
         public void onGroup(GroupCatalog.Summary group) {
@@ -110,20 +108,12 @@ final class GroupsDescribeCommand extends ClientCommand {
             printRow(row, "  " + Fields.text(row));
             progress.add(1);
         }
-
-        @Override
-        public void onEnd() {}
     }
 
     /** Prints one JSON object per group, on one line. */
     private final class JsonPrinter implements GroupCatalog.Visitor {
-        private final Progress progress;
         private boolean first;
         private boolean inPartitions;
-
-        JsonPrinter(Progress progress) {
-            this.progress = progress;
-        }
 
         @Override
         public void onGroup(GroupCatalog.Summary group) {

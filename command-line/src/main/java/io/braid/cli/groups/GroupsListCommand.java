@@ -5,11 +5,12 @@ import io.braid.cli.console.CliException;
 import io.braid.cli.console.Progress;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.page.GroupsPageResponse.Group;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
@@ -41,7 +42,8 @@ final class GroupsListCommand extends ClientCommand {
 
     @Override
     protected void run() {
-        check();
+        check("state", states, GroupState::parse, GroupState.UNKNOWN);
+        check("type", types, GroupType::parse, GroupType.UNKNOWN);
         try (GroupCatalog groups = GroupCatalog.open(options, this::fail);
                 GroupLags lags = noLag ? null : new GroupLags(console, options, this::print);
                 Progress progress = Progress.ofOutput(console, "groups")) {
@@ -62,26 +64,18 @@ final class GroupsListCommand extends ClientCommand {
         }
     }
 
-    private void check() {
-        for (String name : states) {
-            if (GroupState.parse(name) == GroupState.UNKNOWN) {
+    /** Rejects a name that Kafka parses as UNKNOWN. */
+    private static <E extends Enum<E>> void check(
+            String kind, Set<String> names, Function<String, E> parser, E unknown) {
+        for (String name : names) {
+            if (parser.apply(name) == unknown) {
+                String valid = EnumSet.complementOf(EnumSet.of(unknown)).stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(", "));
                 throw CliException.usage(
-                        "--state " + name + " is not a valid group state; use one of " + names(GroupState.values()));
+                        "--" + kind + " " + name + " is not a valid group " + kind + "; use one of " + valid);
             }
         }
-        for (String name : types) {
-            if (GroupType.parse(name) == GroupType.UNKNOWN) {
-                throw CliException.usage(
-                        "--type " + name + " is not a valid group type; use one of " + names(GroupType.values()));
-            }
-        }
-    }
-
-    private static String names(Enum<?>[] values) {
-        return Arrays.stream(values)
-                .filter(value -> !value.name().equals("UNKNOWN"))
-                .map(Object::toString)
-                .collect(Collectors.joining(", "));
     }
 
     private void print(Group group, Optional<Long> lag) {

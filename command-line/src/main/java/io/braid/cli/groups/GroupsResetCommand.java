@@ -22,21 +22,21 @@ final class GroupsResetCommand extends ResetCommand {
     }
 
     @Override
-    protected void allOffsets(GroupsClient client, String id, Consumer<Map<TopicPartition, Long>> some) {
+    protected void allOffsets(Consumer<Map<TopicPartition, Long>> some) {
         try (GroupCatalog groups = GroupCatalog.open(options, this::fail)) {
-            groups.committed(id, some);
+            groups.committed(group, some);
         }
     }
 
     @Override
-    protected Map<TopicPartition, Long> offsets(GroupsClient client, String id, List<TopicPartition> partitions) {
-        return client.committed(id, partitions);
+    protected Map<TopicPartition, Long> offsets(List<TopicPartition> partitions) {
+        return client.committed(group, partitions);
     }
 
     @Override
-    protected void store(GroupsClient client, String id, Map<TopicPartition, Long> offsets) {
+    protected void store(Map<TopicPartition, Long> offsets) {
         Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
         offsets.forEach((partition, offset) -> commits.put(partition, new OffsetAndMetadata(offset)));
-        client.commit(id, commits);
+        client.commit(group, commits);
     }
 }

@@ -1,6 +1,6 @@
 package io.braid.cli.groups;
 
-import static io.braid.cli.connection.PageClient.await;
+import static io.braid.cli.connection.KafkaFutures.await;
 
 import io.braid.broker.group.consumer.Membership;
 import io.braid.broker.operations.GroupLag;

@@ -79,7 +79,7 @@ public abstract class ResetCommand extends ClientCommand {
     }
 
     @Parameters(paramLabel = "GROUP", description = "The group id.")
-    private String group = "";
+    protected String group = "";
 
     @ArgGroup(exclusive = true, multiplicity = "1")
     private Target target = new Target();
@@ -97,6 +97,8 @@ public abstract class ResetCommand extends ClientCommand {
     @Mixin
     private Confirmation confirmation = new Confirmation();
 
+    protected GroupsClient client;
+    private PartitionSelection selection;
     private Optional<OffsetFile> file = Optional.empty();
 
     /** Some partitions to reset, with the group's offsets in them, and the offsets from a file or source group. */
@@ -105,19 +107,20 @@ public abstract class ResetCommand extends ClientCommand {
 
     @Override
     protected void run() {
-        PartitionSelection selection = new PartitionSelection(topics);
+        selection = new PartitionSelection(topics);
         file = target.file.map(path -> OffsetFile.read(path, group));
-        try (GroupsClient client = new GroupsClient(options, this::fail);
+        try (GroupsClient opened = new GroupsClient(options, this::fail);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
+            client = opened;
             checkGroup();
             if (target.isCopy()) {
-                checkCopy(client, selection);
+                checkCopy();
             }
             if (!dryRun) {
-                confirmation.requireIfDestructive(console, () -> estimate(client, selection));
+                confirmation.requireIfDestructive(console, () -> estimate());
             }
-            forEachChunk(client, selection, chunk -> {
-                reset(client, chunk);
+            forEachChunk(chunk -> {
+                reset(chunk);
                 progress.add(chunk.partitions().size());
             });
         } catch (GroupIdNotFoundException e) {
@@ -131,13 +134,12 @@ public abstract class ResetCommand extends ClientCommand {
     protected abstract boolean forShareGroups();
 
     /** Passes all of the group's offsets to {@code some}, in chunks. */
-    protected abstract void allOffsets(GroupsClient client, String id, Consumer<Map<TopicPartition, Long>> some);
+    protected abstract void allOffsets(Consumer<Map<TopicPartition, Long>> some);
 
     /** Returns the group's offsets in the given partitions, omitting partitions without one. */
-    protected abstract Map<TopicPartition, Long> offsets(
-            GroupsClient client, String id, List<TopicPartition> partitions);
+    protected abstract Map<TopicPartition, Long> offsets(List<TopicPartition> partitions);
 
-    protected abstract void store(GroupsClient client, String id, Map<TopicPartition, Long> offsets);
+    protected abstract void store(Map<TopicPartition, Long> offsets);
 
     /** Rejects a group of the wrong type. In a dry run, also warns of members. */
     private void checkGroup() {
@@ -153,10 +155,10 @@ public abstract class ResetCommand extends ClientCommand {
     }
 
     /** Rejects a copy that would apply only in part, before it commits any offset. */
-    private void checkCopy(GroupsClient client, PartitionSelection selection) {
+    private void checkCopy() {
         Set<String> missing = new TreeSet<>(selection.topics());
         boolean[] found = {false};
-        forEachCopied(selection, copied -> {
+        forEachCopied(copied -> {
             found[0] = true;
             copied.keySet().forEach(partition -> missing.remove(partition.topic()));
             client.offsets(copied.keySet(), OffsetLookup.LATEST); // reports each unavailable partition
@@ -172,7 +174,7 @@ public abstract class ResetCommand extends ClientCommand {
         }
     }
 
-    private void forEachCopied(PartitionSelection selection, Consumer<Map<TopicPartition, Long>> each) {
+    private void forEachCopied(Consumer<Map<TopicPartition, Long>> each) {
         Consumer<Map<TopicPartition, Long>> select = offsets -> {
             Map<TopicPartition, Long> selected = new LinkedHashMap<>(offsets);
             selected.keySet().removeIf(partition -> !topics.isEmpty() && !selection.contains(partition));
@@ -200,31 +202,26 @@ public abstract class ResetCommand extends ClientCommand {
         }
     }
 
-    private void forEachChunk(GroupsClient client, PartitionSelection selection, Consumer<Chunk> each) {
+    private void forEachChunk(Consumer<Chunk> each) {
         if (target.isCopy()) {
-            forEachCopied(selection, copied -> {
+            forEachCopied(copied -> {
                 List<TopicPartition> some = List.copyOf(copied.keySet());
-                each.accept(new Chunk(some, offsets(client, group, some), copied));
+                each.accept(new Chunk(some, offsets(some), copied));
             });
         } else if (topics.isEmpty()) {
-            allOffsets(
-                    client,
-                    group,
-                    committed -> each.accept(new Chunk(List.copyOf(committed.keySet()), committed, Map.of())));
+            allOffsets(committed -> each.accept(new Chunk(List.copyOf(committed.keySet()), committed, Map.of())));
         } else {
-            selection
-                    .chunks(options)
-                    .forEach(some -> each.accept(new Chunk(some, offsets(client, group, some), Map.of())));
+            selection.chunks(options).forEach(some -> each.accept(new Chunk(some, offsets(some), Map.of())));
         }
     }
 
     /** Counts only the partitions in which the group already has an offset. */
-    private Estimate estimate(GroupsClient client, PartitionSelection selection) {
+    private Estimate estimate() {
         ResetTally tally = new ResetTally();
         Set<String> caveats = new TreeSet<>();
-        forEachChunk(client, selection, chunk -> {
+        forEachChunk(chunk -> {
             Map<TopicPartition, Long> committed = chunk.committed();
-            Map<TopicPartition, Long> plan = plan(client, List.copyOf(committed.keySet()), chunk);
+            Map<TopicPartition, Long> plan = plan(List.copyOf(committed.keySet()), chunk);
             Map<TopicPartition, Long> starts = client.offsets(plan.keySet(), OffsetLookup.EARLIEST);
             plan.forEach((partition, offset) ->
                     tally.add(starts.getOrDefault(partition, 0L), committed.get(partition), offset));
@@ -239,13 +236,13 @@ public abstract class ResetCommand extends ClientCommand {
         return caveats.isEmpty() ? estimate : estimate.withCaveat(String.join("; ", caveats));
     }
 
-    private Map<TopicPartition, Long> plan(GroupsClient client, List<TopicPartition> partitions, Chunk chunk) {
+    private Map<TopicPartition, Long> plan(List<TopicPartition> partitions, Chunk chunk) {
         Map<TopicPartition, Long> committed = chunk.committed();
         Map<TopicPartition, Long> begin = client.offsets(partitions, OffsetLookup.EARLIEST);
         Map<TopicPartition, Long> end = client.offsets(partitions, OffsetLookup.LATEST);
         Map<TopicPartition, Long> timed =
                 target.time.map(ms -> client.offsets(partitions, ms)).orElse(Map.of());
-        Map<TopicPartition, Long> resolved = target.isCopy() ? chunk.copied() : shiftInViews(client, committed, end);
+        Map<TopicPartition, Long> resolved = target.isCopy() ? chunk.copied() : shiftInViews(committed, end);
         Map<TopicPartition, Long> plan = new HashMap<>();
         for (TopicPartition tp : partitions) {
             if (begin.containsKey(tp) && end.containsKey(tp)) {
@@ -258,10 +255,10 @@ public abstract class ResetCommand extends ClientCommand {
         return plan;
     }
 
-    private void reset(GroupsClient client, Chunk chunk) {
-        Map<TopicPartition, Long> plan = plan(client, chunk.partitions(), chunk);
+    private void reset(Chunk chunk) {
+        Map<TopicPartition, Long> plan = plan(chunk.partitions(), chunk);
         if (!dryRun && !plan.isEmpty()) {
-            store(client, group, plan);
+            store(plan);
         }
         for (TopicPartition tp : chunk.partitions()) {
             if (plan.containsKey(tp)) {
@@ -275,8 +272,7 @@ public abstract class ResetCommand extends ClientCommand {
     }
 
     /** Resolves {@code --shift} or {@code --to -N} for the partitions of views, whose offsets have gaps. */
-    private Map<TopicPartition, Long> shiftInViews(
-            GroupsClient client, Map<TopicPartition, Long> committed, Map<TopicPartition, Long> end) {
+    private Map<TopicPartition, Long> shiftInViews(Map<TopicPartition, Long> committed, Map<TopicPartition, Long> end) {
         if (target.shift.isPresent()) {
             Map<TopicPartition, Long> from = new HashMap<>(end);
             from.replaceAll(committed::getOrDefault);

@@ -21,7 +21,7 @@ final class StatusLines {
     private StatusLines() {}
 
     /** Returns the fields of a link's first line. A lag of 0 is unknown until every partition has been checked. */
-    static Map<String, Object> summary(MirrorStatus link) {
+    static Fields summary(MirrorStatus link) {
         Totals totals = link.activity().totals();
         return Fields.of("link", link.name())
                 .with("state", link.state().label())
@@ -52,25 +52,16 @@ final class StatusLines {
     /** Returns the entire status as one JSON object. */
     static Map<String, Object> document(MirrorStatus link) {
         Driver driver = driver(link);
-        Map<String, Object> fields = summary(link);
-        fields.putAll(details(link));
-        fields.putAll(Fields.of("topics-synced-ms", known(driver.topicsSyncedMs()))
+        return summary(link)
+                .withAll(details(link))
+                .with("topics-synced-ms", known(driver.topicsSyncedMs()))
                 .with("offsets-synced-ms", known(driver.offsetsSyncedMs()))
                 .with("errors", link.activity().errors())
                 .with("problems", link.problems())
-                .with(
-                        "promotions",
-                        link.promotions().stream()
-                                .map(each -> fields(link, each))
-                                .toList())
-                .with(
-                        "partition-states",
-                        link.activity().partitions().stream()
-                                .map(StatusLines::document)
-                                .toList())
-                .with("notes", driver.notes().stream().map(StatusLines::fields).toList())
-                .with("omitted-notes", driver.omittedNotes()));
-        return fields;
+                .with("promotions", link.promotions().stream().map(each -> fields(link, each)))
+                .with("partition-states", link.activity().partitions().stream().map(StatusLines::document))
+                .with("notes", driver.notes().stream().map(StatusLines::fields))
+                .with("omitted-notes", driver.omittedNotes());
     }
 
     /** Returns the entire status as text. */
@@ -128,7 +119,7 @@ final class StatusLines {
                 .with("report", promotion.report());
     }
 
-    private static Map<String, Object> fields(Partition partition) {
+    private static Fields fields(Partition partition) {
         boolean known = partition.endOffset() >= 0 && partition.sourceEndOffset() >= 0;
         return Fields.of("topic", partition.topic())
                 .with("partition", known(partition.partition()))
@@ -139,9 +130,7 @@ final class StatusLines {
     }
 
     private static Map<String, Object> document(Partition partition) {
-        Map<String, Object> fields = fields(partition);
-        fields.putAll(Fields.of("fault", orNull(partition.fault())).with("problem", orNull(partition.problem())));
-        return fields;
+        return fields(partition).with("fault", orNull(partition.fault())).with("problem", orNull(partition.problem()));
     }
 
     private static Map<String, Object> fields(Note note) {

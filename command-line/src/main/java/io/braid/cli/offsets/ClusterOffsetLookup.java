@@ -1,7 +1,7 @@
 package io.braid.cli.offsets;
 
 import io.braid.cli.connection.ClientOptions;
-import io.braid.cli.connection.PageClient;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.client.ClusterClient;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
@@ -69,7 +69,7 @@ final class ClusterOffsetLookup implements OffsetLookup {
                 requested.computeIfAbsent(partition.topic(), cluster::countPartitions);
             }
         }
-        requested.forEach((topic, count) -> partitionCounts.put(topic, PageClient.await(count)));
+        requested.forEach((topic, count) -> partitionCounts.put(topic, KafkaFutures.await(count)));
         List<TopicPartition> existing = new ArrayList<>();
         for (TopicPartition partition : partitions) {
             if (partition.partition() < partitionCounts.get(partition.topic()).orElse(0)) {

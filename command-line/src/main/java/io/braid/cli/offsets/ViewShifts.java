@@ -3,7 +3,6 @@ package io.braid.cli.offsets;
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
-import io.braid.cli.connection.PageClient;
 import io.braid.client.ClusterClient;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.TopicRoute;
@@ -71,7 +70,7 @@ public final class ViewShifts {
         pending.keySet().forEach(partition -> routes.computeIfAbsent(partition.topic(), cluster::use));
         Map<Integer, Map<TopicPartition, ViewQuery>> byLeader = new LinkedHashMap<>();
         pending.forEach((partition, query) -> {
-            TopicRoute route = PageClient.await(routes.get(partition.topic()));
+            TopicRoute route = KafkaFutures.await(routes.get(partition.topic()));
             int leader = partition.partition() < route.partitionCount()
                     ? cluster.routing().leader(route, partition.partition())
                     : -1;
@@ -81,7 +80,7 @@ public final class ViewShifts {
             byLeader.computeIfAbsent(leader, id -> new HashMap<>()).put(partition, query);
         });
         byLeader.forEach((leader, queries) -> {
-            var responses = PageClient.await(cluster.askBroker(leader, "offsets", link -> send(link, queries)));
+            var responses = KafkaFutures.await(cluster.askBroker(leader, "offsets", link -> send(link, queries)));
             responses.forEach(this::onResponse);
             if (responses.isEmpty()) { // the broker is too old to have views
                 queries.keySet().forEach(pending::remove);

@@ -7,9 +7,9 @@ import io.braid.cli.groups.GroupsClient;
 import io.braid.cli.groups.ResetCommand;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 
@@ -27,35 +27,27 @@ final class QueuesResetCommand extends ResetCommand {
     }
 
     @Override
-    protected void allOffsets(GroupsClient client, String id, Consumer<Map<TopicPartition, Long>> some) {
-        Map<TopicPartition, Long> all = startOffsets(client, id, new ListShareGroupOffsetsSpec());
+    protected void allOffsets(Consumer<Map<TopicPartition, Long>> some) {
+        Map<TopicPartition, Long> all = startOffsets(new ListShareGroupOffsetsSpec());
         if (all.isEmpty()) {
-            throw CliException.failed("share group " + id + " has no queues; pass --topic to create them");
+            throw CliException.failed("share group " + group + " has no queues; pass --topic to create them");
         }
         Chunks.forEach(all, some);
     }
 
     @Override
-    protected Map<TopicPartition, Long> offsets(GroupsClient client, String id, List<TopicPartition> partitions) {
-        return startOffsets(client, id, new ListShareGroupOffsetsSpec().topicPartitions(partitions));
+    protected Map<TopicPartition, Long> offsets(List<TopicPartition> partitions) {
+        return startOffsets(new ListShareGroupOffsetsSpec().topicPartitions(partitions));
     }
 
     @Override
-    protected void store(GroupsClient client, String id, Map<TopicPartition, Long> offsets) {
-        KafkaFutures.await(client.admin().alterShareGroupOffsets(id, offsets).all());
+    protected void store(Map<TopicPartition, Long> offsets) {
+        KafkaFutures.await(client.admin().alterShareGroupOffsets(group, offsets).all());
     }
 
-    private static Map<TopicPartition, Long> startOffsets(
-            GroupsClient client, String id, ListShareGroupOffsetsSpec selection) {
-        Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
-        KafkaFutures.await(client.admin()
-                        .listShareGroupOffsets(Map.of(id, selection))
-                        .partitionsToOffsetInfo(id))
-                .forEach((partition, info) -> {
-                    if (info != null) {
-                        offsets.put(partition, info.startOffset());
-                    }
-                });
-        return offsets;
+    private Map<TopicPartition, Long> startOffsets(ListShareGroupOffsetsSpec selection) {
+        var found =
+                client.admin().listShareGroupOffsets(Map.of(group, selection)).partitionsToOffsetInfo(group);
+        return GroupsClient.offsetsOf(KafkaFutures.await(found), SharePartitionOffsetInfo::startOffset);
     }
 }

@@ -13,8 +13,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -134,18 +132,9 @@ abstract class ControllerCommand extends ConsoleCommand {
         // Any controller leads to the active one. The last address is not probed, so that the client reports the
         // failure.
         return controllers.subList(0, controllers.size() - 1).stream()
-                .filter(ControllerCommand::isReachable)
+                .filter(address -> Endpoint.probe(address, ConnectOptions.DEFAULT.connectTimeout())
+                        .isEmpty())
                 .findFirst()
                 .orElse(controllers.get(controllers.size() - 1));
-    }
-
-    private static boolean isReachable(HostPort address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), (int)
-                    ConnectOptions.DEFAULT.connectTimeout().toMillis());
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

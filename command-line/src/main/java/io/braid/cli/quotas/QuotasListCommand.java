@@ -2,6 +2,7 @@ package io.braid.cli.quotas;
 
 import io.braid.broker.operations.Listings;
 import io.braid.cli.connection.ClientCommand;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
 import io.braid.protocol.page.PageApis;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ final class QuotasListCommand extends ClientCommand {
     private void print(PageClient pages) {
         String next = "";
         do {
-            var page = PageClient.await(new Listings(pages.anyBroker("a page")).quotas(next));
+            var page = KafkaFutures.await(new Listings(pages.anyBroker("a page")).quotas(next));
             for (EntryData entry : page.entries()) {
                 Map<String, String> names = new HashMap<>();
                 entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));

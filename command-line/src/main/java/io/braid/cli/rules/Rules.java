@@ -5,6 +5,7 @@ import io.braid.broker.operations.ConfigChanges;
 import io.braid.cli.catalog.ConfigEditor;
 import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.PageClient;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.json.Fields;
@@ -26,20 +27,12 @@ import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads and alters prefix rules through Kafka's config APIs. Confined to one thread; methods block. */
-final class Rules {
+record Rules(ClientOptions options, Admin admin) {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
     /** The number of rules per request. */
     private static final int PAGE = 500;
 
     private static final int LIST_CONFIG_RESOURCES_VERSIONS = 1;
-
-    private final ClientOptions options;
-    private final Admin admin;
-
-    Rules(ClientOptions options, Admin admin) {
-        this.options = options;
-        this.admin = admin;
-    }
 
     /** Formats a rule: {@code prefix=devices. retention.ms=86400000}. */
     static void format(String prefix, Map<String, String> settings, BiConsumer<Fields, String> printer) {
@@ -105,7 +98,7 @@ final class Rules {
         ListConfigResourcesRequestData request =
                 new ListConfigResourcesRequestData().setResourceTypes(List.of(ClusterImage.PREFIX_RULE_RESOURCE));
         try (PageClient pages = new PageClient(options, TIMEOUT)) {
-            ListConfigResourcesResponseData response = PageClient.await(pages.anyBroker("the list of rules")
+            ListConfigResourcesResponseData response = KafkaFutures.await(pages.anyBroker("the list of rules")
                     .request(request, LIST_CONFIG_RESOURCES_VERSIONS, ListConfigResourcesResponseData.class));
             Errors.forCode(response.errorCode()).maybeThrow();
             return response.configResources().stream()

@@ -2,6 +2,7 @@ package io.braid.cli.shards;
 
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.operations.ConfigChanges;
+import io.braid.cli.brokers.BrokerSettings;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
@@ -18,7 +19,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,17 +67,21 @@ final class ShardsThrottleCommand extends ClientCommand {
             throw CliException.usage("--reset cannot be combined with --rate or --at-once");
         }
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
-        List<Integer> running = running(admin);
+        List<ConfigResource> running = BrokerSettings.running(admin, broker);
+        if (running.isEmpty()) {
+            throw CliException.failed("broker " + broker.orElseThrow() + " is not running");
+        }
         if (!operations.isEmpty()) {
             Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-            changes.put(resource(broker.map(String::valueOf).orElse("")), operations);
+            changes.put(BrokerSettings.resource(broker), operations);
             if (broker.isEmpty()) {
                 // A per-broker value would override the cluster-wide default.
-                running.forEach(id -> changes.put(resource(Integer.toString(id)), unset(operations)));
+                running.forEach(one -> changes.put(one, unset(operations)));
             }
             admin.incrementalAlterConfigs(changes).all().get();
         }
-        show(admin, running);
+        // The values may be briefly stale, until the broker's next metadata update.
+        BrokerSettings.describe(admin, running).forEach(this::show);
     }
 
     private List<AlterConfigOp> operations() {
@@ -92,39 +96,13 @@ final class ShardsThrottleCommand extends ClientCommand {
         return new ConfigChanges(Map.of(), new ConfigChanges(operations).keys()).operations();
     }
 
-    private List<Integer> running(Admin admin) throws InterruptedException, ExecutionException {
-        List<Integer> running = admin.describeCluster().nodes().get().stream()
-                .map(Node::id)
-                .filter(id -> broker.isEmpty() || broker.get().equals(id))
-                .sorted()
-                .toList();
-        if (running.isEmpty()) {
-            throw CliException.failed("broker " + broker.orElseThrow() + " is not running");
-        }
-        return running;
-    }
-
-    /** Prints each broker's values. They may be briefly stale, until the broker's next metadata update. */
-    private void show(Admin admin, List<Integer> running) throws InterruptedException, ExecutionException {
-        List<ConfigResource> resources =
-                running.stream().map(id -> resource(Integer.toString(id))).toList();
-        Map<ConfigResource, Config> configs =
-                admin.describeConfigs(resources).all().get();
-        for (ConfigResource resource : resources) {
-            Config config = configs.get(resource);
-            Fields line = Fields.of("broker", Integer.parseInt(resource.name()))
-                    .with("bytes-per-second", rate(config))
-                    .with("at-once", Integer.parseInt(config.get(MAX_CONCURRENT).value()));
-            long named = namedRate(config);
-            if (named != Long.MAX_VALUE) {
-                line.put(NAMED_FIELD, named);
-            }
-            print(line, Fields.text(new Fields().withAll(line).with("bytes-per-second", text(rate(config)))));
-        }
-    }
-
-    private static long rate(Config config) {
-        return Long.parseLong(config.get(RATE).value());
+    private void show(int id, Config config) {
+        long limit = Long.parseLong(config.get(RATE).value());
+        long named = namedRate(config);
+        Fields line = Fields.of("broker", id)
+                .with("bytes-per-second", limit == Long.MAX_VALUE && !json() ? "unlimited" : limit)
+                .with("at-once", Integer.parseInt(config.get(MAX_CONCURRENT).value()));
+        print(line.withIf(named != Long.MAX_VALUE, NAMED_FIELD, named));
     }
 
     private static long namedRate(Config config) {
@@ -132,13 +110,5 @@ final class ShardsThrottleCommand extends ClientCommand {
         return ofTools == null
                 ? Long.MAX_VALUE
                 : Math.max(ReplicationKeys.MIN_BYTES_PER_SECOND, Long.parseLong(ofTools.value()));
-    }
-
-    private static String text(long rate) {
-        return rate == Long.MAX_VALUE ? "unlimited" : Long.toString(rate);
-    }
-
-    private static ConfigResource resource(String name) {
-        return new ConfigResource(ConfigResource.Type.BROKER, name);
     }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -35,6 +34,7 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
     private final boolean json;
     private final Optional<PartitionLogs> logs;
     private final Progress progress;
+    private final Consumer<String> failures;
 
     /** The output that waits for the logs of the current batch. */
     private final List<Consumer<Map<TopicPartition, Log>>> pending = new ArrayList<>();
@@ -44,14 +44,15 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
     private int topics;
     private String topic = "";
     private boolean first;
-    private boolean failed;
 
     /** @param logs empty to omit offsets and sizes */
-    DescriptionPrinter(Console console, boolean json, Optional<PartitionLogs> logs, Progress progress) {
+    DescriptionPrinter(
+            Console console, boolean json, Optional<PartitionLogs> logs, Progress progress, Consumer<String> failures) {
         this.console = console;
         this.json = json;
         this.logs = logs;
         this.progress = progress;
+        this.failures = failures;
     }
 
     @Override
@@ -92,12 +93,7 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
 
     @Override
     public void onFailure(String name, Throwable reason) {
-        failed = true;
-        console.error(Failure.ofTopic(name, reason));
-    }
-
-    boolean failed() {
-        return failed;
+        failures.accept(Failure.ofTopic(name, reason));
     }
 
     /** Prints everything that has arrived. */
@@ -115,13 +111,10 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
         TopicCatalog.Listing listing = summary.topic();
         if (json) {
             String object = Json.of(Fields.of("topic", listing.name())
-                    .with("id", listing.id().toString())
+                    .with("id", listing.id())
                     .with("internal", listing.internal())
                     .with("configs", summary.settings())
-                    .withIf(
-                            index.isPresent(),
-                            "keyIndex",
-                            index.map(KeyIndexState::fields).orElse(null)));
+                    .with("keyIndex", index.map(KeyIndexState::fields)));
             console.text(object.substring(0, object.length() - 1) + ",\"partitions\":[");
             first = true;
             return;
@@ -137,30 +130,22 @@ final class DescriptionPrinter implements TopicCatalog.Visitor {
     }
 
     private void print(TopicCatalog.Partition partition, Log log) {
+        Fields fields = Fields.of("partition", partition.number())
+                .with("leader", partition.leader())
+                .with("replicas", json ? partition.replicas() : ids(partition.replicas()))
+                .with("isr", json ? partition.isr() : ids(partition.isr()));
+        if (logs.isPresent()) {
+            fields.with("start", log.start()).with("end", log.end()).with("bytes", log.bytes());
+        }
         if (json) {
-            Map<String, Object> fields = Fields.of("partition", partition.number())
-                    .with("leader", partition.leader())
-                    .with("replicas", partition.replicas())
-                    .with("isr", partition.isr());
-            if (logs.isPresent()) {
-                fields.putAll(
-                        Fields.of("start", log.start()).with("end", log.end()).with("bytes", log.bytes()));
-            }
             console.text((first ? "" : ",") + Json.of(fields));
             first = false;
-            return;
+        } else {
+            console.line("  " + Fields.text(fields));
         }
-        console.line("  partition=" + partition.number() + " leader=" + partition.leader() + " replicas="
-                + ids(partition.replicas()) + " isr=" + ids(partition.isr())
-                + (logs.isEmpty()
-                        ? ""
-                        : " start=" + text(log.start()) + " end=" + text(log.end()) + " bytes=" + text(log.bytes())));
     }
 
-    private static String text(Long value) {
-        return Objects.toString(value, "-");
-    }
-
+    /** An empty list of ids is printed as nothing, not as a dash. */
     private static String ids(List<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }

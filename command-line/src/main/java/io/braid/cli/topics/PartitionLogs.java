@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -100,12 +99,6 @@ final class PartitionLogs implements AutoCloseable {
         return all;
     }
 
-    private static Map<String, List<Integer>> byTopic(List<TopicPartition> partitions) {
-        return partitions.stream()
-                .collect(Collectors.groupingBy(
-                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())));
-    }
-
     private CompletableFuture<Map<TopicPartition, Long>> offsets(int leader, List<TopicPartition> partitions, long at) {
         return requests.send(leader, "offsets", link -> operations(link)
                 .offsets(partitions, IsolationLevel.READ_UNCOMMITTED, (partition, query) -> query.setTimestamp(at))
@@ -133,7 +126,7 @@ final class PartitionLogs implements AutoCloseable {
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> sizes(int leader, List<TopicPartition> partitions) {
-        return requests.send(leader, "sizes", link -> operations(link).sizes(byTopic(partitions)));
+        return requests.send(leader, "sizes", link -> operations(link).sizes(partitions));
     }
 
     private static PartitionOperations operations(BrokerLink link) {

@@ -2,6 +2,7 @@ package io.braid.cli.topics;
 
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
 import io.braid.cli.connection.PageClient;
 import java.time.Duration;
@@ -11,11 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
@@ -40,7 +40,7 @@ final class RecordDeletion implements AutoCloseable {
     }
 
     /** Deletes the records before an offset in each partition, and returns the errors by partition. */
-    Map<Integer, Errors> delete(String topic, Map<Integer, Long> offsets) throws InterruptedException {
+    Map<Integer, Errors> delete(String topic, Map<Integer, Long> offsets) {
         if (pages == null) {
             return byAdmin(topic, offsets);
         }
@@ -53,7 +53,7 @@ final class RecordDeletion implements AutoCloseable {
             if (pending.isEmpty() || System.nanoTime() - deadlineNs >= 0) {
                 break;
             }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MS);
+            KafkaFutures.pause(RETRY_MS);
         }
         errors.values().removeIf(Errors.NONE::equals);
         return errors;
@@ -76,7 +76,7 @@ final class RecordDeletion implements AutoCloseable {
                         .deleteRecords(topic, part, BROKER_TIMEOUT_MS))));
         for (var response : responses) {
             try {
-                PageClient.await(response)
+                KafkaFutures.await(response)
                         .forEach(result -> outcomes.put(result.partitionIndex(), Errors.forCode(result.errorCode())));
             } catch (RetriableException e) {
                 // The next attempt goes to the new leader. Deleting up to the same offset again is harmless.
@@ -85,16 +85,16 @@ final class RecordDeletion implements AutoCloseable {
         return outcomes;
     }
 
-    private Map<Integer, Errors> byAdmin(String topic, Map<Integer, Long> offsets) throws InterruptedException {
+    private Map<Integer, Errors> byAdmin(String topic, Map<Integer, Long> offsets) {
         Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
         offsets.forEach((partition, offset) ->
                 request.put(new TopicPartition(topic, partition), RecordsToDelete.beforeOffset(offset)));
         Map<Integer, Errors> errors = new HashMap<>();
         for (var outcome : admin.deleteRecords(request).lowWatermarks().entrySet()) {
             try {
-                outcome.getValue().get();
-            } catch (ExecutionException e) {
-                errors.put(outcome.getKey().partition(), Errors.forException(e.getCause()));
+                KafkaFutures.await(outcome.getValue());
+            } catch (KafkaException e) {
+                errors.put(outcome.getKey().partition(), Errors.forException(e));
             }
         }
         return errors;

@@ -103,11 +103,9 @@ final class TopicsDeleteCommand extends ClientCommand {
     private void planPrefix() {
         long[] count = {0};
         try (TopicCatalog topics = TopicCatalog.open(options)) {
-            topics.list(prefix, topic -> {
-                if (!topic.internal()) {
-                    count[0]++;
-                    report(topic.name(), true);
-                }
+            topics.listExternal(prefix, topic -> {
+                count[0]++;
+                report(topic.name(), true);
             });
         }
         print(Fields.of("planned", count[0]).with("prefix", prefix), "would delete " + topics(count[0]));

@@ -41,10 +41,10 @@ final class TopicsDescribeCommand extends ClientCommand {
         try (TopicCatalog topics = TopicCatalog.open(options);
                 PartitionLogs logs = noOffsets ? null : new PartitionLogs(console, options);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
-            DescriptionPrinter printer = new DescriptionPrinter(console, json(), Optional.ofNullable(logs), progress);
+            DescriptionPrinter printer =
+                    new DescriptionPrinter(console, json(), Optional.ofNullable(logs), progress, this::fail);
             topics.describe(names, prefix, allConfigs, printer);
             printer.flush();
-            failUnless(!printer.failed());
         }
     }
 }

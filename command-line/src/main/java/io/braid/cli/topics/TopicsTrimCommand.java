@@ -74,21 +74,25 @@ final class TopicsTrimCommand extends ClientCommand {
     private Confirmation confirmation = new Confirmation();
 
     private final Map<String, Boolean> allowed = new HashMap<>();
+    private OffsetLookup logs;
+    private RecordDeletion deletion;
     private long errors;
     private boolean printed;
 
     @Override
-    protected void run() throws InterruptedException {
+    protected void run() {
         List<List<TopicPartition>> chunks = new PartitionSelection(topics).chunks(options);
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
-        try (OffsetLookup logs = OffsetLookup.open(options, admin);
-                RecordDeletion deletion = new RecordDeletion(options, admin);
+        try (OffsetLookup lookup = OffsetLookup.open(options, admin);
+                RecordDeletion deleter = new RecordDeletion(options, admin);
                 Progress progress = Progress.ofOutput(console, "partitions")) {
+            logs = lookup;
+            deletion = deleter;
             if (!dryRun.isSet() && confirmation.isNeeded()) {
-                confirm(logs, deletion, chunks);
+                confirm(chunks);
             }
             for (List<TopicPartition> chunk : chunks) {
-                trim(logs, deletion, chunk);
+                trim(chunk);
                 progress.add(chunk.size());
             }
         }
@@ -103,11 +107,10 @@ final class TopicsTrimCommand extends ClientCommand {
     private record Plan(Map<TopicPartition, Long> starts, Map<Integer, Long> offsets) {}
 
     /** Plans every chunk an extra time, so that memory use does not grow with the number of partitions. */
-    private void confirm(OffsetLookup logs, RecordDeletion deletion, List<List<TopicPartition>> chunks)
-            throws InterruptedException {
+    private void confirm(List<List<TopicPartition>> chunks) {
         long records = 0;
         for (List<TopicPartition> chunk : chunks) {
-            Plan plan = plan(logs, deletion, chunk);
+            Plan plan = plan(chunk);
             for (Map.Entry<TopicPartition, Long> start : plan.starts.entrySet()) {
                 records += plan.offsets.getOrDefault(start.getKey().partition(), start.getValue()) - start.getValue();
             }
@@ -120,12 +123,11 @@ final class TopicsTrimCommand extends ClientCommand {
         errors = 0;
     }
 
-    private Plan plan(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk)
-            throws InterruptedException {
+    private Plan plan(List<TopicPartition> chunk) {
         // The ends come first, so that records that arrive during the search by time are kept.
         Map<TopicPartition, Long> ends = logs.of(chunk, OffsetLookup.LATEST, this::onFailure);
         List<TopicPartition> existing = chunk.stream().filter(ends::containsKey).toList();
-        if (existing.isEmpty() || !isAllowed(deletion, existing.get(0))) {
+        if (existing.isEmpty() || !isAllowed(existing.get(0))) {
             return new Plan(Map.of(), Map.of());
         }
         List<TopicPartition> written =
@@ -151,9 +153,8 @@ final class TopicsTrimCommand extends ClientCommand {
         return new Plan(starts, plan);
     }
 
-    private void trim(OffsetLookup logs, RecordDeletion deletion, List<TopicPartition> chunk)
-            throws InterruptedException {
-        Plan plan = plan(logs, deletion, chunk);
+    private void trim(List<TopicPartition> chunk) {
+        Plan plan = plan(chunk);
         String topic = chunk.get(0).topic();
         Map<Integer, Errors> failed = dryRun.isSet() ? Map.of() : deletion.delete(topic, plan.offsets);
         plan.offsets.forEach((number, offset) -> {
@@ -173,7 +174,7 @@ final class TopicsTrimCommand extends ClientCommand {
     }
 
     /** Lets the broker check a topic once, with a deletion before offset 0, which deletes nothing. */
-    private boolean isAllowed(RecordDeletion deletion, TopicPartition partition) throws InterruptedException {
+    private boolean isAllowed(TopicPartition partition) {
         String topic = partition.topic();
         if (!allowed.containsKey(topic)) {
             Errors error = deletion.delete(topic, Map.of(partition.partition(), 0L))

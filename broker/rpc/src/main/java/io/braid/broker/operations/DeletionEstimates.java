@@ -215,10 +215,7 @@ public record DeletionEstimates(List<RequestSender> brokers, long nowMs) {
 
     /** Returns no sizes if the user may not describe the cluster. The estimate then only reports a shorter retention. */
     private CompletableFuture<Map<TopicPartition, Long>> sizes(List<TopicPartition> partitions) {
-        Map<String, List<Integer>> byTopic = partitions.stream()
-                .collect(Collectors.groupingBy(
-                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())));
-        return fromAll(partitions, broker -> broker.sizes(byTopic).exceptionally(denied -> Map.of()));
+        return fromAll(partitions, broker -> broker.sizes(partitions).exceptionally(denied -> Map.of()));
     }
 
     private CompletableFuture<Map<TopicPartition, Long>> fromAll(

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -43,10 +44,13 @@ public record PartitionOperations(RequestSender sender) {
                 .thenApply(OffsetLookups::results);
     }
 
-    /** Describes the log directories, with the given partitions of each topic. */
-    public CompletableFuture<List<DescribeLogDirsResult>> directories(Map<String, List<Integer>> partitions) {
+    /** Describes the log directories, with the given partitions. */
+    public CompletableFuture<List<DescribeLogDirsResult>> directories(Collection<TopicPartition> partitions) {
         DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
-        partitions.forEach((topic, numbers) -> request.topics()
+        Map<String, List<Integer>> byTopic = partitions.stream()
+                .collect(Collectors.groupingBy(
+                        TopicPartition::topic, Collectors.mapping(TopicPartition::partition, Collectors.toList())));
+        byTopic.forEach((topic, numbers) -> request.topics()
                 .add(new DescribableLogDirTopic().setTopic(topic).setPartitions(numbers)));
         return sender.request(request, LOG_DIRS_VERSION, DescribeLogDirsResponseData.class)
                 .thenApply(response -> {
@@ -61,7 +65,7 @@ public record PartitionOperations(RequestSender sender) {
     }
 
     /** Returns the size of each partition's largest replica, because a gateway reports every replica. */
-    public CompletableFuture<Map<TopicPartition, Long>> sizes(Map<String, List<Integer>> partitions) {
+    public CompletableFuture<Map<TopicPartition, Long>> sizes(Collection<TopicPartition> partitions) {
         return directories(partitions).thenApply(directories -> {
             Map<TopicPartition, Long> sizes = new HashMap<>();
             directories.forEach(directory -> directory.topics().forEach(topic -> topic.partitions()

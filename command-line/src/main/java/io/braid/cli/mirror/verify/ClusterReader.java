@@ -5,7 +5,6 @@ import io.braid.broker.operations.RequestSender;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.connection.LinkSender;
-import io.braid.cli.connection.PageClient;
 import io.braid.cli.console.Failure;
 import io.braid.cli.mirror.verify.PartitionReader.Batch;
 import io.braid.cli.mirror.verify.PartitionReader.Bounds;
@@ -234,7 +233,7 @@ final class ClusterReader implements AutoCloseable {
 
     private <T> T await(CompletableFuture<T> response) {
         try {
-            return PageClient.await(response);
+            return KafkaFutures.await(response);
         } catch (KafkaException e) {
             throw named(e);
         }
@@ -244,7 +243,7 @@ final class ClusterReader implements AutoCloseable {
     List<Erasure.Request> erasures() {
         try {
             // Kafka has a feature with the same name, but none of the page APIs.
-            boolean supported = PageClient.await(cluster.ask(
+            boolean supported = KafkaFutures.await(cluster.ask(
                     "its API versions",
                     link -> CompletableFuture.completedFuture(link.versions().speaks(PageApis.TOPIC_SUMS)
                             && link.versions().feature(MetadataVersion.FEATURE) >= MetadataVersion.ERASURES)));
@@ -295,7 +294,7 @@ final class ClusterReader implements AutoCloseable {
             List<TopicPartition> requested,
             Map<TopicPartition, Result<T>> results) {
         try {
-            PageClient.await(response).forEach((partition, result) -> {
+            KafkaFutures.await(response).forEach((partition, result) -> {
                 if (!(result.failure() instanceof RetriableException)
                         || result.failure() instanceof CorruptRecordException) {
                     results.put(partition, result.failure() == null ? result : Result.failed(named(result.failure())));

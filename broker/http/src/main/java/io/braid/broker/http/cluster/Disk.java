@@ -20,7 +20,7 @@ record Disk(long totalBytes, long usableBytes, int failed) {
     static CompletableFuture<Map<Integer, Disk>> all(Client client, ClusterImage image) {
         return client.onAllBrokers(
                 image,
-                broker -> new PartitionOperations(broker).directories(Map.of()).thenApply(Disk::of));
+                broker -> new PartitionOperations(broker).directories(List.of()).thenApply(Disk::of));
     }
 
     private static Disk of(List<DescribeLogDirsResult> directories) {

@@ -88,8 +88,9 @@ final class PartitionList {
                         return found;
                     });
         }
-        Map<String, List<Integer>> partitions =
-                Map.of(topic.name(), IntStream.range(from, to).boxed().toList());
+        List<TopicPartition> partitions = IntStream.range(from, to)
+                .mapToObj(number -> new TopicPartition(topic.name(), number))
+                .toList();
         return client.onAllBrokers(image, broker -> new PartitionOperations(broker).sizes(partitions))
                 .thenApply(brokers -> {
                     for (Map<TopicPartition, Long> replicas : brokers.values()) {
