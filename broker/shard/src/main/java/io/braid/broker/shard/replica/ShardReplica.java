@@ -90,8 +90,10 @@ public final class ShardReplica {
                     "an epoch has one leader");
         }
         boolean held = assignment != null && assignment.replicated();
+        // The commit LSN of a log whose entries have all expired does not advance until the next append.
+        boolean startsCommitted = assignment == null && commit.known();
         assignment = newer;
-        if (newer.replicated() && !held) {
+        if (startsCommitted || (newer.replicated() && !held)) {
             commit.hold();
         }
         if (newer.countsRecords()) {

@@ -69,6 +69,22 @@ class LeadingReplicaTest {
         assertThat(leader.settled()).isTrue();
     }
 
+    /** Erasures wait until the log knows its commit LSN, and no epoch start advances that of an only replica. */
+    @Test
+    void onlyReplicaPassesTheCommitLsnToALogWhoseEntriesHaveExpired() throws Exception {
+        lead(5, 1);
+        f.write(leader, TestBatches.plain(0, 1, 0));
+        store.expireAll();
+
+        ShardReplica restarted = ReplicaFixture.replica(1, store.reopened());
+        restarted.assign(
+                new ShardAssignment(0, 1, 6, 9, List.of(new ShardAssignment.Replica(1, 1, true)), List.of(1), 9),
+                f.nowMs);
+        restarted.advanceCommit();
+
+        assertThat(store.committed()).isEqualTo(store.nextLsn());
+    }
+
     @Test
     void leaderThatRestartedDoesNotGuessHighWatermarks() throws Exception {
         lead(5, 1);

@@ -47,6 +47,7 @@ public final class MemoryStore implements ShardStore {
     private EpochTable epochs = new EpochTable();
     private long forced;
     private long committed = Long.MAX_VALUE;
+    private long startLsn;
     private boolean counts;
     int truncations;
     /** The number of documents that still fit. */
@@ -80,6 +81,11 @@ public final class MemoryStore implements ShardStore {
         return this;
     }
 
+    /** Reports all entries as expired. */
+    void expireAll() {
+        startLsn = nextLsn();
+    }
+
     long committed() {
         return committed;
     }
@@ -111,7 +117,7 @@ public final class MemoryStore implements ShardStore {
 
     @Override
     public long startLsn() {
-        return 0;
+        return startLsn;
     }
 
     @Override
