@@ -23,6 +23,9 @@ final class Attempts {
     /** Whether a leader has sent a dead letter since the last redrive. */
     boolean letterSent;
 
+    /** Whether the dead-letter topic has rejected the size of the letter, alone and compressed. */
+    boolean letterTooLarge;
+
     int storedLetters;
 
     /** The number of redrives that may have covered the record. */

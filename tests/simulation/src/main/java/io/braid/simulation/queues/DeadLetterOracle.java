@@ -8,6 +8,8 @@ import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.ledger.Write;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Drops some responses to dead letters, and checks that their topic still receives each one once and intact. */
 final class DeadLetterOracle extends Actor {
@@ -38,15 +41,21 @@ final class DeadLetterOracle extends Actor {
 
     @SuppressWarnings("FutureReturnValueIgnored") // The node receives the future.
     private Object onAppend(Probes.Call call) throws Throwable {
-        for (Record letter : MemoryRecords.readableRecords(
+        RecordBatch batch = MemoryRecords.readableRecords(
                         call.argument(ByteBuffer.class).duplicate())
-                .records()) {
+                .firstBatch();
+        List<Attempts> records = new ArrayList<>();
+        for (Record letter : batch) {
             Attempts record = groupOf(letter.headers()).of(DeliveryOracle.sourceOf(letter.headers(), HEADERS));
             record.letterSent = true;
             record.returns = record.redrives;
+            records.add(record);
         }
-        return ((CompletableFuture<?>) call.proceed())
-                .thenApply(error -> random.oneIn(5) ? Errors.NETWORK_EXCEPTION : error);
+        boolean isSmallestForm = records.size() == 1 && batch.isCompressed();
+        return ((CompletableFuture<?>) call.proceed()).thenApply(error -> {
+            records.get(0).letterTooLarge |= isSmallestForm && error == Errors.MESSAGE_TOO_LARGE;
+            return random.oneIn(5) ? Errors.NETWORK_EXCEPTION : error;
+        });
     }
 
     /** Starts the reader. The topic either has a small size limit, or is left for the brokers to create. */
@@ -78,7 +87,8 @@ final class DeadLetterOracle extends Actor {
         group.find(source).filter(Write::isOwed).ifPresent(write -> {
             world.check(group.mayHaveFailed(write), "only a failed record gets a dead letter", detail);
             world.check(
-                    Objects.equals(letter.value(), group.has(QueueGroup.COPY, "true") ? write.value : null),
+                    Objects.equals(letter.value(), group.has(QueueGroup.COPY, "true") ? write.value : null)
+                            || (letter.value() == null && record.letterTooLarge),
                     "a dead letter has its record's content",
                     detail);
         });
