@@ -402,6 +402,14 @@ public final class ClusterImage {
         return Collections.unmodifiableList(Arrays.asList(brokers));
     }
 
+    /** Returns the ids of the brokers that are not fenced, in ascending order. */
+    public List<Integer> runningBrokerIds() {
+        return Arrays.stream(brokers)
+                .filter(broker -> !broker.fenced())
+                .map(BrokerImage::id)
+                .toList();
+    }
+
     /** Returns the controllers in node id order. Empty until the first leader of a multi-node quorum records them. */
     public List<ControllerImage> controllers() {
         return controllers;

@@ -46,6 +46,13 @@ public final class StoreException extends IOException {
         return kind == Kind.DAMAGED || kind == Kind.MISSING;
     }
 
+    /** Throws this exception unless it {@linkplain #concernsOneObject concerns only one object}. */
+    public void rethrowOutage() throws StoreException {
+        if (!concernsOneObject()) {
+            throw this;
+        }
+    }
+
     public Kind kind() {
         return kind;
     }

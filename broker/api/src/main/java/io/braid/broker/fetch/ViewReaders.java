@@ -9,7 +9,6 @@ import io.braid.broker.peer.ViewReadersRequest;
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.MetadataVersion;
-import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
@@ -85,10 +84,10 @@ public final class ViewReaders implements Component {
         if (image.metadataVersion() < MetadataVersion.VIEW_READERS) {
             return all;
         }
-        for (BrokerImage broker : image.brokers()) {
-            if (broker.id() != brokerId && !broker.fenced()) {
+        for (int broker : image.runningBrokerIds()) {
+            if (broker != brokerId) {
                 all = all.thenCombine(
-                        peers.send(broker.id(), ReplicationApis.VIEW_READERS, request, TIMEOUT)
+                        peers.send(broker, ReplicationApis.VIEW_READERS, request, TIMEOUT)
                                 .thenApply(ViewReadersResponse.class::cast)
                                 .exceptionally(
                                         failure -> new ViewReadersResponse(false, Map.of(), List.of(), Map.of())),

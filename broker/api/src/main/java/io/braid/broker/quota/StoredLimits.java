@@ -10,7 +10,6 @@ import io.braid.broker.peer.StoredBytesResponse;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.LeaderBytes;
 import io.braid.controller.MetadataVersion;
-import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicLimits;
 import java.time.Duration;
@@ -165,21 +164,11 @@ public final class StoredLimits implements Component {
 
     private CompletableFuture<StoredBytesResponse> report(ClusterImage image, Map<String, Long> own) {
         StoredBytesRequest request = new StoredBytesRequest(image.clusterId(), brokerId, own);
-        int adding = serving(image).stream().min(Integer::compare).orElse(brokerId);
+        int adding = image.runningBrokerIds().stream().findFirst().orElse(brokerId);
         return adding == brokerId
                 ? CompletableFuture.completedFuture(aggregate(request))
                 : peers.send(adding, ReplicationApis.STORED_BYTES, request, TIMEOUT)
                         .thenApply(StoredBytesResponse.class::cast);
-    }
-
-    private static Set<Integer> serving(ClusterImage image) {
-        Set<Integer> serving = new HashSet<>();
-        for (BrokerImage broker : image.brokers()) {
-            if (!broker.fenced()) {
-                serving.add(broker.id());
-            }
-        }
-        return serving;
     }
 
     private StoredBytesResponse aggregate(StoredBytesRequest request) {
@@ -190,7 +179,7 @@ public final class StoredLimits implements Component {
         synchronized (totals) {
             long nowMs = clockMs.getAsLong();
             totals.report(request.brokerId(), request.bytes(), nowMs);
-            return totals.of(serving(image), nowMs)
+            return totals.of(Set.copyOf(image.runningBrokerIds()), nowMs)
                     .map(StoredBytesResponse::new)
                     .orElse(StoredBytesResponse.INCOMPLETE);
         }

@@ -3,6 +3,7 @@ package io.braid.broker.topic;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.access.DescribableTopics;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.topic.LogDirs.Stored;
@@ -46,10 +47,10 @@ public record TopicSumsHandler(
         }
         List<CompletableFuture<List<Stored>>> stored = new ArrayList<>();
         range.ledHere.forEach((shard, partitions) -> stored.add(logDirs.stored(shard, partitions)));
-        return CompletableFuture.allOf(stored.toArray(CompletableFuture[]::new))
+        return Futures.concat(stored)
                 .thenApplyAsync(
-                        done -> {
-                            stored.forEach(shard -> shard.join().forEach(range::add));
+                        partitions -> {
+                            partitions.forEach(range::add);
                             return new TopicSumsResponse(range.sums, next);
                         },
                         executor);

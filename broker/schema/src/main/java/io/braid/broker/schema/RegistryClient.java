@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Fetches schemas and their references with blocking requests. Thread-safe. */
-public final class RegistryClient {
+public record RegistryClient(NodeRuntime runtime, RegistryTransport transport) {
     /** Signals that no instance of the registry responded. */
     static final class UnreachableException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -21,14 +21,6 @@ public final class RegistryClient {
         UnreachableException(String message, Throwable cause) {
             super(message, cause);
         }
-    }
-
-    private final NodeRuntime runtime;
-    private final RegistryTransport transport;
-
-    public RegistryClient(NodeRuntime runtime, RegistryTransport transport) {
-        this.runtime = runtime;
-        this.transport = transport;
     }
 
     /** Returns the id of the selected schema. {@code topicSubject} applies if the selector names no subject. */

@@ -8,6 +8,7 @@ import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -225,10 +226,6 @@ public final class LogCleaner implements Component {
     @Override
     public void close() {
         stop.countDown();
-        try {
-            thread.join(STOP_TIMEOUT_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Shutdown.join(thread, STOP_TIMEOUT_MS);
     }
 }

@@ -14,6 +14,7 @@ import io.braid.log.erase.ErasureProgress;
 import io.braid.log.erase.LogErasure;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
@@ -285,13 +286,8 @@ public final class LocalErasures implements Component {
     @Override
     public void close() {
         stop.countDown();
-        thread.shutdown();
-        try {
-            if (!thread.awaitTermination(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("event=erasure_search_abandoned");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Shutdown.drain(thread, STOP_TIMEOUT_S)) {
+            LOG.warn("event=erasure_search_abandoned");
         }
     }
 }

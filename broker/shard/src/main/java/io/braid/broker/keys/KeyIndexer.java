@@ -12,6 +12,7 @@ import io.braid.log.keys.KeyIndex;
 import io.braid.log.keys.KeySnapshot;
 import io.braid.log.remote.NotCachedException;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.HashSet;
@@ -232,12 +233,8 @@ public final class KeyIndexer implements Component {
         }
 
         void join() {
-            try {
-                if (thread != null) {
-                    thread.join(STOP_TIMEOUT_MS);
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+            if (thread != null) {
+                Shutdown.join(thread, STOP_TIMEOUT_MS);
             }
         }
     }

@@ -15,6 +15,7 @@ import io.braid.log.entry.CorruptRunException;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -134,13 +135,8 @@ final class SnapshotCopier implements AutoCloseable {
         threads.shutdown(); // An interrupt would close the file that is being written.
         namedThread.shutdown();
         clients.forEach(ProtocolClient::close);
-        try {
-            if (!threads.awaitTermination(10, TimeUnit.SECONDS)
-                    || !namedThread.awaitTermination(10, TimeUnit.SECONDS)) {
-                LOG.warn("event=replica_copy_abandoned");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Shutdown.drain(threads, 10) || !Shutdown.drain(namedThread, 10)) {
+            LOG.warn("event=replica_copy_abandoned");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -50,11 +51,7 @@ final class FlushThread implements Runnable {
     void stop() {
         running = false;
         requests.add(Optional.empty());
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Shutdown.join(thread, 0);
     }
 
     private static void flush(ShardHost host) {

@@ -9,6 +9,7 @@ import io.braid.log.SharedLog;
 import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -293,13 +294,8 @@ final class OpenShards {
         flushThread.stop();
         moveReaders.shutdown();
         rowReaders.shutdown(); // Running reads keep their files open, so the logs may be closed.
-        background.shutdown();
-        try {
-            if (!background.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("event=background_work_abandoned");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Shutdown.drain(background, CLOSE_TIMEOUT_S)) {
+            LOG.warn("event=background_work_abandoned");
         }
         for (ShardHost host : hosts.values()) {
             try {

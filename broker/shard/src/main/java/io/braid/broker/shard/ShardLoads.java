@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.broker.handler.Futures;
 import io.braid.controller.balance.LoadReport;
 import io.braid.controller.balance.LoadReport.HotPartition;
 import io.braid.controller.balance.LoadReport.Replica;
@@ -55,8 +56,7 @@ public final class ShardLoads {
                 all.add(one);
             }
         }
-        return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
-                .thenApply(done -> bounded(all.stream().map(CompletableFuture::join)));
+        return Futures.all(all).thenApply(replicas -> bounded(replicas.stream()));
     }
 
     private Replica measure(ShardHost host, int disk, ClusterImage image, long nowMs) {

@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -96,13 +97,8 @@ final class ShardRebuilds implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed.countDown();
-        threads.shutdown();
-        try {
-            if (!threads.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("event=state_rebuild_abandoned");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Shutdown.drain(threads, CLOSE_TIMEOUT_S)) {
+            LOG.warn("event=state_rebuild_abandoned");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -316,11 +317,7 @@ final class ShardThread implements Runnable {
     void stop() {
         running = false;
         LockSupport.unpark(thread);
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Shutdown.join(thread, 0);
     }
 
     /** Runs a message now. A message for a shard must use {@link ShardHost#run}, which handles its exceptions. */

@@ -44,14 +44,7 @@ final class BrokerChecks {
     Map<Integer, Map<Long, Finding>> queryAll(ClusterImage image) {
         CheckErasuresRequest request = new CheckErasuresRequest(image.clusterId(), image.version());
         Map<Integer, CompletableFuture<CheckErasuresResponse>> sent = new TreeMap<>();
-        image.brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .forEach(broker -> sent.put(
-                        broker.id(),
-                        broker.id() == node.id()
-                                ? serve(request)
-                                : peers.send(broker.id(), request.apiKey(), request, PEER_TIMEOUT)
-                                        .thenApply(CheckErasuresResponse.class::cast)));
+        image.runningBrokerIds().forEach(broker -> sent.put(broker, send(broker, request)));
         Map<Integer, Map<Long, Finding>> findings = new TreeMap<>();
         sent.forEach(
                 (broker, response) -> ErasureNode.await(response.exceptionally(failure -> new CheckErasuresResponse()))
@@ -59,6 +52,13 @@ final class BrokerChecks {
                         .forEach(finding -> findings.computeIfAbsent(broker, id -> new HashMap<>())
                                 .put(finding.id(), finding)));
         return findings;
+    }
+
+    private CompletableFuture<CheckErasuresResponse> send(int broker, CheckErasuresRequest request) {
+        return broker == node.id()
+                ? serve(request)
+                : peers.send(broker, request.apiKey(), request, PEER_TIMEOUT)
+                        .thenApply(CheckErasuresResponse.class::cast);
     }
 
     CompletableFuture<CheckErasuresResponse> serve(CheckErasuresRequest request) {

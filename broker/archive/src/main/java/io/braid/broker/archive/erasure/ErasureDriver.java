@@ -60,11 +60,7 @@ final class ErasureDriver {
     }
 
     boolean isChosen() {
-        return node.image().brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .findFirst()
-                .filter(broker -> broker.id() == node.id())
-                .isPresent();
+        return node.image().runningBrokerIds().indexOf(node.id()) == 0;
     }
 
     boolean isDue() {
@@ -145,7 +141,7 @@ final class ErasureDriver {
                 .map(Finding::id)
                 .distinct()
                 .count();
-        if (image.brokers().stream().allMatch(broker -> broker.fenced() || findings.containsKey(broker.id()))) {
+        if (findings.keySet().containsAll(image.runningBrokerIds())) {
             addDeadLetters(image);
         }
         ReceiptRules rules = new ReceiptRules(

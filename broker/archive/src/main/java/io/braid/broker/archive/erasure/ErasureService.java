@@ -1,11 +1,10 @@
 package io.braid.broker.archive.erasure;
 
 import io.braid.broker.access.Authorizer;
-import io.braid.broker.access.Caller;
+import io.braid.broker.archive.OperatorHandler;
 import io.braid.broker.component.Component;
 import io.braid.broker.erase.LocalErasures;
 import io.braid.broker.handler.HandlerTable;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.EraseRequest;
@@ -22,19 +21,14 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Erasure;
 import io.braid.image.TopicScope;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
 
 /** Wires up the erasure requests and the driver of one broker. Thread-safe. */
 public final class ErasureService implements Component {
@@ -68,22 +62,18 @@ public final class ErasureService implements Component {
         ReceiptRequests receipts = new ReceiptRequests(node, authorizer);
         table.vendor(
                 OperatorApis.api(OperatorApis.ERASE),
-                new Handler<EraseRequest, EraseResponse>(
+                new OperatorHandler<EraseRequest, EraseResponse>(
+                        "erasure",
                         requestThread,
                         (caller, request) -> new NewErasure(node, checks, authorizer, caller, request).run(),
-                        EraseResponse::new));
+                        (api, error, message) -> new EraseResponse(error, message)));
         table.vendor(
                 OperatorApis.api(OperatorApis.LIST_ERASURES),
-                new Handler<>(
-                        background,
-                        receipts::list,
-                        (error, message) -> new ErasuresResponse(OperatorApis.LIST_ERASURES, error, message)));
+                new OperatorHandler<>("erasure", background, receipts::list, ErasuresResponse::new));
         table.vendor(
                 OperatorApis.api(OperatorApis.ALTER_ERASURES),
-                new Handler<AlterErasuresRequest, ErasuresResponse>(
-                        requestThread,
-                        (caller, request) -> receipts.alter(request),
-                        (error, message) -> new ErasuresResponse(OperatorApis.ALTER_ERASURES, error, message)));
+                new OperatorHandler<AlterErasuresRequest, ErasuresResponse>(
+                        "erasure", requestThread, (caller, request) -> receipts.alter(request), ErasuresResponse::new));
     }
 
     @Override
@@ -135,38 +125,6 @@ public final class ErasureService implements Component {
     @Override
     public void close() {
         requestThread.shutdown();
-        driverThread.shutdown();
-        try {
-            driverThread.awaitTermination(1, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private record Handler<Q extends ApiMessage, R extends ApiMessage>(
-            Executor thread, BiFunction<Caller, Q, R> operation, BiFunction<Errors, String, R> rejection)
-            implements RespondingHandler<Q, R> {
-        @Override
-        public CompletableFuture<R> respond(Caller caller, short version, Q request) {
-            try {
-                return CompletableFuture.supplyAsync(() -> run(caller, request), thread);
-            } catch (RejectedExecutionException e) {
-                return CompletableFuture.completedFuture(rejection.apply(
-                        Errors.THROTTLING_QUOTA_EXCEEDED, "too many erasure requests are waiting; try again later"));
-            }
-        }
-
-        private R run(Caller caller, Q request) {
-            try {
-                return operation.apply(caller, request);
-            } catch (ApiException e) {
-                return rejection.apply(Errors.forException(e), e.getMessage());
-            }
-        }
-
-        @Override
-        public R failure(short version, Q request, Errors error) {
-            return rejection.apply(error, error.message());
-        }
+        Shutdown.drain(driverThread, 1);
     }
 }

@@ -169,8 +169,8 @@ public final class FencedStore extends InterceptingStore {
         try {
             Set<Integer> writers = inspect().stream().map(Claim::broker).collect(Collectors.toSet());
             return usesClaims()
-                    && history().image().brokers().stream()
-                            .allMatch(one -> one.id() == broker || one.fenced() || writers.contains(one.id()));
+                    && history().image().runningBrokerIds().stream()
+                            .allMatch(id -> id == broker || writers.contains(id));
         } catch (StoreException e) {
             return false;
         }

@@ -1,14 +1,17 @@
 package io.braid.broker.archive.online;
 
 import io.braid.broker.access.Authorizer;
+import io.braid.broker.access.Caller;
+import io.braid.broker.archive.OperatorHandler;
+import io.braid.broker.archive.OperatorHandler.Operation;
 import io.braid.broker.component.Component;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.operator.EndRestoreRequest;
-import io.braid.broker.operator.ListRestoresRequest;
 import io.braid.broker.operator.OperatorApis;
+import io.braid.broker.operator.RestoresResponse;
 import io.braid.broker.operator.StartRestoreRequest;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
@@ -16,9 +19,12 @@ import io.braid.broker.peer.RestoreWriteRequest;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.shard.MirrorShardAccess;
 import io.braid.broker.shard.Shards;
+import io.braid.image.Restore;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Wires up the restores of one broker. Thread-safe. */
 public final class OnlineRestores implements Component {
@@ -45,20 +51,39 @@ public final class OnlineRestores implements Component {
     @Override
     public void addTo(HandlerTable.Builder table) {
         RestoreRequests requests = new RestoreRequests(node, driver);
+        add(
+                table,
+                OperatorApis.START_RESTORE,
+                requestThread,
+                (Caller caller, StartRestoreRequest request) ->
+                        List.of(requests.start(new RestoreAccess(authorizer, caller), request)));
+        add(
+                table,
+                OperatorApis.END_RESTORE,
+                requestThread,
+                (Caller caller, EndRestoreRequest request) ->
+                        List.of(requests.end(new RestoreAccess(authorizer, caller), request)));
+        add(table, OperatorApis.LIST_RESTORES, RespondingHandler.INLINE, (caller, request) -> node.image()
+                .restores()
+                .all());
+    }
+
+    private static <Q extends ApiMessage> void add(
+            HandlerTable.Builder table, short api, Executor thread, Operation<Q, List<Restore>> operation) {
+        Operation<Q, RestoresResponse> responding = (caller, request) -> new RestoresResponse(
+                api,
+                operation.run(caller, request).stream()
+                        .map(OnlineRestores::forClients)
+                        .toList());
         table.vendor(
-                OperatorApis.api(OperatorApis.START_RESTORE),
-                new RestoreHandler<StartRestoreRequest>(
-                        authorizer, requestThread, (access, request) -> List.of(requests.start(access, request))));
-        table.vendor(
-                OperatorApis.api(OperatorApis.END_RESTORE),
-                new RestoreHandler<EndRestoreRequest>(
-                        authorizer, requestThread, (access, request) -> List.of(requests.end(access, request))));
-        table.vendor(
-                OperatorApis.api(OperatorApis.LIST_RESTORES),
-                new RestoreHandler<ListRestoresRequest>(
-                        authorizer,
-                        RespondingHandler.INLINE,
-                        (access, request) -> node.image().restores().all()));
+                OperatorApis.api(api), new OperatorHandler<>("restore", thread, responding, RestoresResponse::new));
+    }
+
+    /** The command line of release 0.4.0 rejects the phases of a replacement. */
+    private static Restore forClients(Restore restore) {
+        return restore.isReplacing()
+                ? restore.with(Restore.Phase.COPYING, restore.progress(), restore.error())
+                : restore;
     }
 
     @Override

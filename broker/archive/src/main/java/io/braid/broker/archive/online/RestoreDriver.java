@@ -3,11 +3,11 @@ package io.braid.broker.archive.online;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.controller.Command;
-import io.braid.image.BrokerImage;
 import io.braid.image.Restore;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.MeteredStore;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,15 +91,12 @@ final class RestoreDriver implements AutoCloseable {
     }
 
     private boolean isResponsible(Restore restore) {
-        List<Integer> running = node.image().brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .map(BrokerImage::id)
-                .toList();
+        List<Integer> running = node.image().runningBrokerIds();
         return running.contains(restore.driver()) ? restore.driver() == node.id() : running.indexOf(node.id()) == 0;
     }
 
     private void runAll() {
-        boolean retries = writes.node().runtime().nowNs() - retryAtNs >= 0;
+        boolean retries = node.runtime().nowNs() - retryAtNs >= 0;
         for (Restore listed : node.image().restores().running()) {
             current(listed)
                     .filter(restore -> isResponsible(restore)
@@ -161,7 +158,7 @@ final class RestoreDriver implements AutoCloseable {
         String reason = RestoreReport.shorten(RestoreNode.reason(failure));
         LOG.warn("event=restore_failed restore={} reason=\"{}\"", now.name(), reason);
         LOG.debug("the cause of the failed restore", failure);
-        retryAtNs = writes.node().runtime().nowNs() + RETRY_NS;
+        retryAtNs = node.runtime().nowNs() + RETRY_NS;
         try {
             node.submit(new Command.AlterRestore(now.with(now.phase(), now.progress(), reason), node.id()));
         } catch (IOException | ApiException e) {
@@ -171,11 +168,6 @@ final class RestoreDriver implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdown();
-        try {
-            thread.awaitTermination(STOP_S, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Shutdown.drain(thread, STOP_S);
     }
 }

@@ -85,14 +85,10 @@ final class StagedReads implements AutoCloseable {
     private void takeSnapshots(List<StagedPartition> partitions) throws IOException {
         PartitionReads<StagedPartition> reads = new PartitionReads<>();
         partitions.forEach(partition -> reads.add(partition.shardId(), partition));
-        CompletableFuture<Void> taken = new CompletableFuture<>();
-        reads.start(
+        RestoreNode.await(reads.capture(
                 shards,
-                false,
                 (shard, partition, cold) ->
-                        partition.takeStored(shard, -1, false, null, cold, now -> partition.snapshot = now),
-                () -> taken.complete(null));
-        RestoreNode.await(taken);
+                        partition.takeStored(shard, -1, false, null, cold, now -> partition.snapshot = now)));
         reads.loadCold();
     }
 

@@ -43,9 +43,7 @@ public final class Damage {
             read.run();
             return true;
         } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+            e.rethrowOutage();
             reasons.put(key, e.getMessage());
             return false;
         }
@@ -108,9 +106,7 @@ public final class Damage {
                             .toList()
                     : List.of();
         } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+            e.rethrowOutage();
             return List.of();
         }
     }

@@ -105,9 +105,7 @@ public final class PointCopy {
         try {
             catalog = Catalog.load(target, keys, name);
         } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+            e.rethrowOutage();
             catalog = Catalog.load(source, keys, name);
             put(keys.catalog(name), ObjectStore.Content.of(catalog.bytes()));
         }
@@ -143,9 +141,7 @@ public final class PointCopy {
             }
             return true;
         } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+            e.rethrowOutage();
             return false;
         }
     }

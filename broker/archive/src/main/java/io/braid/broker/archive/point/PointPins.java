@@ -54,9 +54,7 @@ public final class PointPins implements RemoteStorage.Pins {
                     id, shards.stream().mapToInt(ShardBackup::shardId).sorted().toArray());
             return shards;
         } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+            e.rethrowOutage();
             return List.of();
         }
     }

@@ -43,9 +43,7 @@ public record RestorePoints(NodeRuntime runtime, ObjectStore store, String clust
         try {
             point = RestorePoint.load(store, id).summary();
         } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+            e.rethrowOutage();
             if (e.kind() == StoreException.Kind.MISSING && index.holdsOf(id).isEmpty()) {
                 return Optional.empty();
             }

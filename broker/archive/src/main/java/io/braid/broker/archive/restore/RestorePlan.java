@@ -2,6 +2,7 @@ package io.braid.broker.archive.restore;
 
 import io.braid.broker.archive.point.ErasureLedger;
 import io.braid.broker.archive.point.PointId;
+import io.braid.broker.archive.point.PointIndex;
 import io.braid.image.Erasure;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
@@ -121,7 +122,7 @@ public record RestorePlan(
     }
 
     void markRestored(ObjectStore target, int nodeId) throws IOException {
-        target.put(nodeKey(nodeId), ObjectStore.Content.of(new byte[0]));
+        PointIndex.mark(target, nodeKey(nodeId));
     }
 
     boolean isSalvaged(ObjectStore target, int shardId) throws StoreException {

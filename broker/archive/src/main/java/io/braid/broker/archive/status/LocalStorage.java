@@ -4,6 +4,7 @@ import io.braid.broker.archive.backup.BackupStatus;
 import io.braid.broker.archive.fence.FencedStore;
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageAction;
@@ -65,9 +66,8 @@ public record LocalStorage(
                 && (backup.scheduling()
                         || backup.lastSuccessMs() + settings.backupRetentionMs()
                                 > metadata.runtime().wallMs());
-        return CompletableFuture.allOf(replicas.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done ->
-                        replicas.stream().flatMap(one -> one.join().stream()).toList())
+        return Futures.all(replicas)
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList())
                 .thenApply(all -> new StorageReport(
                         url(),
                         all.stream().map(Replica::storage).toList(),

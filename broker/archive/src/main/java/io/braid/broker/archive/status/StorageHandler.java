@@ -5,6 +5,7 @@ import io.braid.broker.access.Caller;
 import io.braid.broker.archive.point.Parallel;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.RemoteStorageSettings;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.OperatorApis;
@@ -21,11 +22,13 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.log.store.StoreException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
@@ -115,18 +118,12 @@ public record StorageHandler(LocalStorage local, Authorizer authorizer, PeerCall
     }
 
     private CompletableFuture<Map<Integer, StorageReport>> collect(ClusterImage image, StorageAction action) {
-        Map<Integer, CompletableFuture<Optional<StorageReport>>> requests = new TreeMap<>();
-        image.brokers().stream()
-                .filter(broker -> !broker.fenced())
-                .forEach(broker -> requests.put(
-                        broker.id(),
-                        request(broker.id(), action).handle((report, failure) -> Optional.ofNullable(report))));
-        return CompletableFuture.allOf(requests.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    Map<Integer, StorageReport> reports = new TreeMap<>();
-                    requests.forEach((id, request) -> request.join().ifPresent(report -> reports.put(id, report)));
-                    return reports;
-                });
+        Map<Integer, StorageReport> reports = new ConcurrentSkipListMap<>();
+        List<CompletableFuture<Void>> requests = new ArrayList<>();
+        for (int broker : image.runningBrokerIds()) {
+            requests.add(request(broker, action).thenAccept(report -> reports.put(broker, report)));
+        }
+        return Futures.all(requests).handle((done, failure) -> reports);
     }
 
     private StorageResponse summarize(short api, StorageSummary summary) {
