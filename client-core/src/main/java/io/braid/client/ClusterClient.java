@@ -6,6 +6,7 @@ import io.braid.client.network.BrokerLink;
 import io.braid.client.network.BrokerLinks;
 import io.braid.client.network.EventLoops;
 import io.braid.client.network.Failures;
+import io.braid.client.network.Futures;
 import io.braid.client.routing.BrokerNode;
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
@@ -22,8 +23,10 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.errors.ApiException;
@@ -71,6 +74,8 @@ public final class ClusterClient implements AutoCloseable {
         void onDown(BrokerLink link, Throwable cause);
     }
 
+    static final String CLOSED = "the client is closed";
+
     private static final long RETRY_DELAY_MS = 10;
 
     private final ClientConfig config;
@@ -100,18 +105,8 @@ public final class ClusterClient implements AutoCloseable {
         this.keyLinks = new BrokerLinks(links, new KeyLinkEvents());
         this.eventLoop = links.eventLoop();
         this.lookups = new RouteLookups(this, state, random);
-        this.follower =
-                new MetadataFollower(config, state, links::make, eventLoop, random, new MetadataFollower.DutyFactory() {
-                    @Override
-                    public WatchDuty watch(Runnable wake) {
-                        return new WatchDuty(config, state, newBackoff(), wake, () -> anyLink(System.nanoTime()));
-                    }
-
-                    @Override
-                    public RefreshDuty refresh(Runnable wake) {
-                        return new RefreshDuty(config, state, newBackoff(), wake);
-                    }
-                });
+        this.follower = new MetadataFollower(
+                config, state, links::make, eventLoop, random, this::newBackoff, () -> anyLink(System.nanoTime()));
     }
 
     /**
@@ -121,14 +116,14 @@ public final class ClusterClient implements AutoCloseable {
     public static ClusterClient open(ClientConfig config) {
         ClusterClient client = new ClusterClient(config);
         client.eventLoop.execute(() -> {
-            client.state.addListener(client.new DeadBrokers());
-            client.state.addListener(client.new ApplicationListener());
+            client.state.addListener(client.new RoutingEvents());
             client.follower.wake();
         });
         return client;
     }
 
-    private Backoff newBackoff() {
+    /** Creates a backoff for retries, with the client's limits. May be called on any thread. */
+    public Backoff newBackoff() {
         return new Backoff(config.retryBackoff(), config.retryBackoffMax(), random::nextDouble);
     }
 
@@ -139,6 +134,11 @@ public final class ClusterClient implements AutoCloseable {
     /** Returns the event loop that owns this client's connections and runs its callbacks. */
     public EventLoop eventLoop() {
         return eventLoop;
+    }
+
+    /** Runs a task on the event loop after a delay. May be called on any thread. */
+    public Future<?> schedule(long delayNs, Runnable task) {
+        return eventLoop.schedule(task, delayNs, TimeUnit.NANOSECONDS);
     }
 
     /** Returns the current routing table. May be called on any thread. */
@@ -176,22 +176,11 @@ public final class ClusterClient implements AutoCloseable {
                     });
             return CompletableFuture.completedFuture(known.get());
         }
-        CompletableFuture<TopicRoute> result = new CompletableFuture<>();
-        boolean taken = execute(() -> {
+        return submit(result -> {
             state.use(topic);
-            state.await(topic).whenComplete((route, failure) -> {
-                if (failure == null) {
-                    result.complete(route);
-                } else {
-                    result.completeExceptionally(failure);
-                }
-            });
+            Futures.forward(state.await(topic), result);
             follower.wake();
         });
-        if (!taken) {
-            result.completeExceptionally(new IllegalStateException("the client is closed"));
-        }
-        return result;
     }
 
     /** Stops tracking a topic and discards its route. May be called on any thread. */
@@ -245,17 +234,12 @@ public final class ClusterClient implements AutoCloseable {
             LongFunction<Optional<BrokerLink>> whom,
             String about,
             Function<BrokerLink, CompletableFuture<T>> question) {
-        CompletableFuture<T> result = new CompletableFuture<>();
         long deadlineNs = System.nanoTime() + config.requestTimeout().toNanos();
-        boolean accepted = execute(() -> {
+        return submit(result -> {
             pending.add(result);
             result.whenComplete((response, failure) -> pending.remove(result));
             ask(whom, about, question, deadlineNs, result);
         });
-        if (!accepted) {
-            result.completeExceptionally(new IllegalStateException("the client is closed"));
-        }
-        return result;
     }
 
     private <T> void ask(
@@ -269,7 +253,7 @@ public final class ClusterClient implements AutoCloseable {
         Optional<AuthenticationException> rejection = state.authenticationFailureSince(
                 deadlineNs - config.requestTimeout().toNanos());
         if (closed) {
-            result.completeExceptionally(new IllegalStateException("the client is closed"));
+            result.completeExceptionally(new IllegalStateException(CLOSED));
         } else if (nowNs - deadlineNs >= 0) {
             result.completeExceptionally(
                     new TimeoutException("no broker reported " + about + " within " + config.requestTimeout()));
@@ -278,7 +262,8 @@ public final class ClusterClient implements AutoCloseable {
         } else if (link.isEmpty()) {
             tryLater(() -> ask(whom, about, question, deadlineNs, result));
         } else {
-            put(question, link.get()).whenComplete((response, failure) -> {
+            // The function may also throw, for example if the broker does not support the request.
+            CompletableFuture.completedFuture(link.get()).thenCompose(question).whenComplete((response, failure) -> {
                 Throwable cause = failure == null ? null : Failures.cause(failure);
                 if (cause == null) {
                     result.complete(response);
@@ -288,14 +273,6 @@ public final class ClusterClient implements AutoCloseable {
                     tryLater(() -> ask(whom, about, question, deadlineNs, result));
                 }
             });
-        }
-    }
-
-    private static <T> CompletableFuture<T> put(Function<BrokerLink, CompletableFuture<T>> question, BrokerLink link) {
-        try {
-            return question.apply(link);
-        } catch (RuntimeException e) { // for example, the broker does not support the request
-            return CompletableFuture.failedFuture(e);
         }
     }
 
@@ -411,6 +388,13 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
+    /** Runs a task on the event loop, and returns the future that the task completes. */
+    private <T> CompletableFuture<T> submit(Consumer<CompletableFuture<T>> task) {
+        return closed
+                ? CompletableFuture.failedFuture(new IllegalStateException(CLOSED))
+                : Futures.onLoop(eventLoop, CLOSED, task);
+    }
+
     /**
      * Closes all connections without blocking, and fails in-flight requests. May be called on any thread; further calls
      * have no effect.
@@ -423,7 +407,7 @@ public final class ClusterClient implements AutoCloseable {
             lookups.close();
             links.close();
             keyLinks.close();
-            IllegalStateException cause = new IllegalStateException("the client is closed");
+            IllegalStateException cause = new IllegalStateException(CLOSED);
             state.failAll(cause);
             List.copyOf(pending).forEach(result -> result.completeExceptionally(cause));
         });
@@ -433,29 +417,16 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /** Closes the connections to brokers that are no longer alive. */
-    private final class DeadBrokers implements Listener {
+    /** Closes the connections to brokers that are no longer alive, and calls the application's routing listener. */
+    private final class RoutingEvents implements Listener {
         @Override
         public void onRouting(RoutingTable table) {
             links.keepOnly(table.brokers().keySet());
             keyLinks.keepOnly(table.brokers().keySet());
             lookups.onRouting(table);
-        }
-
-        @Override
-        public void onReady(BrokerLink link) {}
-
-        @Override
-        public void onDown(BrokerLink link, Throwable cause) {}
-    }
-
-    /** Calls the application's routing listener, and keeps its exceptions from affecting the other listeners. */
-    private final class ApplicationListener implements Listener {
-        @Override
-        public void onRouting(RoutingTable table) {
             try {
                 config.routingListener().accept(table);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException e) { // must not affect the other listeners
                 log.warn("routing listener failed client={}", config.clientId(), e);
             }
         }

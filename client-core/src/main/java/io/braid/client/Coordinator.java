@@ -60,8 +60,6 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
     private Optional<BrokerLink> slowLink = Optional.empty();
     private boolean lookupInFlight;
     private boolean closed;
-    private boolean paused;
-    private long notBeforeNs;
 
     /**
      * Creates an instance that has not yet looked up its coordinator.
@@ -120,11 +118,11 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
 
     /** Returns the time of the next lookup attempt, or {@code Long.MAX_VALUE} if none is scheduled. */
     public long nextNs() {
-        return node.isEmpty() && !lookupInFlight && paused && !closed ? notBeforeNs : Long.MAX_VALUE;
+        return node.isEmpty() && !lookupInFlight && !closed ? backoff.endNs() : Long.MAX_VALUE;
     }
 
     private Optional<BrokerNode> find(long nowNs) {
-        if (node.isEmpty() && !lookupInFlight && !(paused && nowNs - notBeforeNs < 0)) {
+        if (node.isEmpty() && !lookupInFlight && backoff.remainingNs(nowNs) == 0) {
             cluster.anyLink(nowNs).ifPresentOrElse(this::sendLookup, this::pause);
         }
         return node;
@@ -149,7 +147,6 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
 
     private void onFound(BrokerNode found) {
         backoff.reset();
-        paused = false;
         node = Optional.of(found);
         log.debug("coordinator found {}={} broker={}", kind.title(), key, found.id());
     }
@@ -164,8 +161,7 @@ public final class Coordinator implements BrokerLink.Listener, ClusterClient.Lis
     }
 
     private void pause() {
-        paused = true;
-        notBeforeNs = System.nanoTime() + backoff.nextNs();
+        backoff.pause(System.nanoTime());
     }
 
     /** Discards a coordinator that has moved or is unreachable, and looks it up again after a backoff. */

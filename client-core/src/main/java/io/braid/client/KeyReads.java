@@ -3,6 +3,7 @@ package io.braid.client;
 import io.braid.client.annotation.Internal;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
+import io.braid.client.network.Futures;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
@@ -51,13 +51,8 @@ public final class KeyReads implements KeyReader.Transport {
      * @param timeout the time after which no further request is sent
      */
     public static CompletableFuture<KeyResult> read(ClusterClient cluster, KeyQuery query, Duration timeout) {
-        CompletableFuture<KeyResult> result = new CompletableFuture<>();
-        try {
-            cluster.eventLoop().execute(() -> new KeyReads(cluster, query).start(timeout, result));
-        } catch (RejectedExecutionException e) {
-            result.completeExceptionally(new IllegalStateException("the client is closed", e));
-        }
-        return result;
+        KeyReads reads = new KeyReads(cluster, query);
+        return Futures.onLoop(cluster.eventLoop(), ClusterClient.CLOSED, result -> reads.start(timeout, result));
     }
 
     private void start(Duration timeout, CompletableFuture<KeyResult> result) {
@@ -129,13 +124,9 @@ public final class KeyReads implements KeyReader.Transport {
             throw new UnsupportedVersionException("the broker at " + link.node().host() + ":"
                     + link.node().port() + " does not support reads by key, which need Braid 0.5.0 or later");
         }
-        return link.send(
-                        KeyApis.READ_KEYS,
-                        KeyApis.VERSION,
-                        request,
-                        cluster.config().requestTimeout())
+        return link.request(KeyApis.VERSION, request, ReadKeysResponse.class)
                 .handle((response, failure) -> failure == null
-                        ? (ReadKeysResponse) response
+                        ? response
                         : KeyReader.lost(
                                 "broker " + link.node().id() + " did not respond: " + Failures.cause(failure)));
     }

@@ -1,6 +1,7 @@
 package io.braid.client;
 
 import io.braid.client.network.Alarm;
+import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.BrokerNode;
 import io.netty.channel.EventLoop;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,14 +52,15 @@ final class MetadataFollower implements BrokerLink.Listener {
             LinkFactory links,
             EventLoop eventLoop,
             Random random,
-            DutyFactory duties) {
+            Supplier<Backoff> backoffs,
+            Supplier<Optional<BrokerLink>> anyLink) {
         this.config = config;
         this.state = state;
         this.links = links;
         this.random = random;
         this.alarm = new Alarm(eventLoop, this::poll);
-        this.watch = duties.watch(this::wake);
-        this.refresh = duties.refresh(this::wake);
+        this.watch = new WatchDuty(config, state, backoffs.get(), this::wake, anyLink);
+        this.refresh = new RefreshDuty(config, state, backoffs.get(), this::wake);
         this.duty = refresh;
         this.direct = new DirectConnectionProbe(links, config.requestTimeout(), this::goTo);
     }
@@ -69,17 +72,14 @@ final class MetadataFollower implements BrokerLink.Listener {
         }
         candidates.clear();
         candidates.addAll(brokers);
-        link.ifPresent(BrokerLink::close);
-        link = Optional.empty();
-        duty.begin();
+        disconnect();
         wake();
     }
 
-    /** Creates the two metadata strategies. Each wakes the follower when it receives a response. */
-    interface DutyFactory {
-        WatchDuty watch(Runnable wake);
-
-        RefreshDuty refresh(Runnable wake);
+    private void disconnect() {
+        link.ifPresent(BrokerLink::close);
+        link = Optional.empty();
+        duty.begin();
     }
 
     /** Schedules a poll on the event loop. Multiple calls are coalesced. */
@@ -112,9 +112,7 @@ final class MetadataFollower implements BrokerLink.Listener {
         }
         long nowNs = System.nanoTime();
         if (watching() && watch.moveOn()) {
-            link.ifPresent(BrokerLink::close);
-            link = Optional.empty();
-            watch.begin();
+            disconnect();
         }
         if (link.isEmpty()) {
             link = Optional.of(links.make(nextCandidate(), this));

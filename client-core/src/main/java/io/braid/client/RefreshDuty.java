@@ -119,10 +119,7 @@ final class RefreshDuty implements MetadataDuty {
 
     private void onResponse(Collection<String> names, MetadataResponseData response) {
         RoutingTable table = RoutingNews.apply(state.table(), response);
-        state.publish(table.without(response.topics().stream()
-                .map(MetadataResponseTopic::name)
-                .filter(name -> !state.inUse().contains(name))
-                .toList()));
+        state.publishUsed(table, response.topics().stream().map(MetadataResponseTopic::name));
         MetadataRequests.failUnusableTopics(state, response);
         for (String name : names) {
             Optional<TopicRoute> route = state.table().topic(name);

@@ -110,8 +110,8 @@ final class RouteLookups implements BrokerLink.Listener {
         }
         long minVersion = minVersion();
         MetadataWatchRequest request = state.prefixWatch().request(names);
-        return to.send(WatchApi.KEY, WatchApi.VERSION, request, cluster.config().requestTimeout())
-                .thenApply(response -> accept(request, (MetadataWatchResponse) response, minVersion));
+        return to.request(WatchApi.VERSION, request, MetadataWatchResponse.class)
+                .thenApply(response -> accept(request, response, minVersion));
     }
 
     private Map<String, PlacedTopic> accept(

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,6 +123,11 @@ final class RoutingState {
         for (ClusterClient.Listener listener : List.copyOf(listeners)) {
             listener.onRouting(next);
         }
+    }
+
+    /** Publishes a table after a response, without those of the response's topics that are no longer in use. */
+    void publishUsed(RoutingTable next, Stream<String> responded) {
+        publish(next.without(responded.filter(name -> !inUse.contains(name)).toList()));
     }
 
     /** Fails the future that is waiting for a topic, after a non-retriable error. */

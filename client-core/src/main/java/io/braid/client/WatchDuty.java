@@ -323,10 +323,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
         boolean listsBrokers = onGateway || (brokersStale && response.full());
         brokersStale &= !listsBrokers;
         RoutingTable reached = listsBrokers ? RoutingNews.reachedAt(table, response, onGateway) : table;
-        state.publish(reached.without(response.topics().stream()
-                .map(MetadataWatchResponse.Topic::name)
-                .filter(name -> !state.inUse().contains(name))
-                .toList()));
+        state.publishUsed(reached, response.topics().stream().map(MetadataWatchResponse.Topic::name));
         for (MetadataWatchResponse.Topic topic : response.topics()) {
             if (topic.error() == Errors.TOPIC_AUTHORIZATION_FAILED) {
                 state.fail(topic.name(), topic.error().exception("not authorized to use topic " + topic.name()));
@@ -457,21 +454,20 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
         caughtUpAtNs = nowNs;
         MetadataWatchRequest request =
                 new MetadataWatchRequest(state.table().version(), 0, List.copyOf(watched), List.of());
-        from.send(WatchApi.KEY, WatchApi.VERSION, request, config.requestTimeout())
-                .whenComplete((reply, failure) -> {
-                    catchingUp.remove(from);
-                    if (failure == null) {
-                        MetadataWatchResponse response = (MetadataWatchResponse) reply;
-                        // This response omits topics added since the request, so applying its version would hide their
-                        // updates.
-                        boolean all = new HashSet<>(request.known()).containsAll(watched);
-                        if (response.error() == Errors.NONE && !response.full() && all && !onGateway && !brokersStale) {
-                            refreshWanted |= !apply(request, response)
-                                    && response.version() > state.table().version();
-                        }
-                    }
-                    wake.run();
-                });
+        from.request(WatchApi.VERSION, request, MetadataWatchResponse.class).whenComplete((response, failure) -> {
+            catchingUp.remove(from);
+            if (failure == null) {
+
+                // This response omits topics added since the request, so applying its version would hide their
+                // updates.
+                boolean all = new HashSet<>(request.known()).containsAll(watched);
+                if (response.error() == Errors.NONE && !response.full() && all && !onGateway && !brokersStale) {
+                    refreshWanted |= !apply(request, response)
+                            && response.version() > state.table().version();
+                }
+            }
+            wake.run();
+        });
         return Long.MAX_VALUE;
     }
 }

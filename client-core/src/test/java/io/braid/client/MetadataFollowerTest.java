@@ -90,17 +90,6 @@ class MetadataFollowerTest {
         List<BrokerLink> created = new CopyOnWriteArrayList<>();
         BrokerLinks links = new BrokerLinks(config, loops, random, new Unconcerned());
         Backoff backoff = new Backoff(config.retryBackoff(), config.retryBackoffMax(), random::nextDouble);
-        MetadataFollower.DutyFactory duties = new MetadataFollower.DutyFactory() {
-            @Override
-            public WatchDuty watch(Runnable wake) {
-                return new WatchDuty(config, state, backoff, wake, Optional::empty);
-            }
-
-            @Override
-            public RefreshDuty refresh(Runnable wake) {
-                return new RefreshDuty(config, state, backoff, wake);
-            }
-        };
         MetadataFollower follower = new MetadataFollower(
                 config,
                 state,
@@ -110,7 +99,8 @@ class MetadataFollowerTest {
                 },
                 links.eventLoop(),
                 random,
-                duties);
+                () -> backoff,
+                Optional::empty);
         follower.wake();
         await(() -> unanswered.size() == 1);
 

@@ -2,7 +2,6 @@ package io.braid.client.consumer;
 
 import io.braid.client.routing.PlacedTopic;
 import io.braid.client.routing.RoutingTable;
-import io.braid.client.routing.ShardLeaders;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.RangeSet;
@@ -267,7 +266,7 @@ sealed class ScannedTopic permits ScannedPattern {
         return route.partitionByShard().entrySet().stream()
                 .map(shard -> new PatternRoute.Leader(
                         shard.getKey(),
-                        ShardLeaders.of(table, route, shard.getValue()),
+                        table.shardLeader(route, shard.getValue()),
                         table.leaderEpoch(route, shard.getValue())))
                 .toList();
     }

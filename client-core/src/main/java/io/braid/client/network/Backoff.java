@@ -14,6 +14,8 @@ public final class Backoff {
     private final long maxNs;
     private final DoubleSupplier random;
     private int attempts;
+    private boolean paused;
+    private long endNs;
 
     /**
      * Creates a backoff that doubles from {@code first} to {@code max}.
@@ -36,8 +38,30 @@ public final class Backoff {
         return (long) (pause * (1 - SPREAD + 2 * SPREAD * random.getAsDouble()));
     }
 
-    /** Resets the delay after a successful attempt. */
+    /** Starts a pause that lasts for the next delay. */
+    public void pause(long nowNs) {
+        pauseUntil(nowNs + nextNs());
+    }
+
+    /** Starts a pause without increasing the next delay. */
+    public void pauseUntil(long untilNs) {
+        paused = true;
+        endNs = untilNs;
+    }
+
+    /** Returns the nanoseconds that remain of the pause, or 0 if there is none. */
+    public long remainingNs(long nowNs) {
+        return paused ? Math.max(0, endNs - nowNs) : 0;
+    }
+
+    /** Returns the end of the last pause, which may have passed, or {@code Long.MAX_VALUE} after a reset. */
+    public long endNs() {
+        return paused ? endNs : Long.MAX_VALUE;
+    }
+
+    /** Ends the pause and resets the delay after a successful attempt. */
     public void reset() {
         attempts = 0;
+        paused = false;
     }
 }

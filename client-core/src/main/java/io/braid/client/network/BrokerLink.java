@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +42,6 @@ public final class BrokerLink {
     private boolean unexplained;
 
     private boolean closed;
-    private long retryAtNs;
-    private boolean paused;
     /** The number of consecutive connection attempts that timed out after the broker accepted them. */
     private int consecutiveTimeouts;
 
@@ -67,7 +66,6 @@ public final class BrokerLink {
             return;
         }
         connecting = true;
-        paused = false;
         connector
                 .connect(node.host(), node.port(), connector.responseTimeout(consecutiveTimeouts))
                 .whenComplete(this::onConnected);
@@ -75,7 +73,7 @@ public final class BrokerLink {
 
     /** Returns the remaining backoff in nanoseconds, or 0 if there is none. */
     public long retryInNs(long nowNs) {
-        return paused ? Math.max(0, retryAtNs - nowNs) : 0;
+        return backoff.remainingNs(nowNs);
     }
 
     private void onConnected(Connector.Ready created, Throwable failure) {
@@ -122,8 +120,7 @@ public final class BrokerLink {
         if (closed) {
             return;
         }
-        paused = true;
-        retryAtNs = System.nanoTime() + backoff.nextNs();
+        backoff.pause(System.nanoTime());
         listener.onDown(this, cause);
     }
 
@@ -145,6 +142,17 @@ public final class BrokerLink {
      */
     public CompletableFuture<ApiMessage> send(short key, short version, ApiMessage request, Duration timeout) {
         return call(request, version, client -> client.send(key, version, request, timeout));
+    }
+
+    /** Like {@link #send}, with the client's request timeout. */
+    public <R> CompletableFuture<R> request(short version, ApiMessage request, Class<R> responseType) {
+        return send(request.apiKey(), version, request, connector.requestTimeout())
+                .thenApply(responseType::cast);
+    }
+
+    /** Like {@link #request}, in the {@linkplain ApiVersionRanges#version highest version} that the broker supports. */
+    public <R> CompletableFuture<R> requestUpTo(int highestVersion, ApiMessage request, Class<R> responseType) {
+        return request(versions().version(ApiKeys.forId(request.apiKey()), highestVersion), request, responseType);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.braid.client.network;
 import io.braid.client.ClientConfig;
 import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ProtocolClient;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.net.SocketException;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -53,6 +53,10 @@ final class Connector {
      */
     Duration responseTimeout(int silences) {
         return config.connectTimeout().multipliedBy(1L << Math.min(silences, MAX_DOUBLINGS));
+    }
+
+    Duration requestTimeout() {
+        return config.requestTimeout();
     }
 
     /** A connection that is ready for use. */
@@ -124,7 +128,9 @@ final class Connector {
         CompletableFuture<Optional<Throwable>> look = CompletableFuture.supplyAsync(
                         () -> check.mismatch(host, port, config.connectTimeout())
                                 .<Throwable>map(found -> found),
-                        Connector::runApart)
+                        probe -> NodeRuntime.SYSTEM
+                                .thread("braid-client-check", probe)
+                                .start())
                 .exceptionally(any -> Optional.empty()) // fall back to the original failure
                 .thenComposeAsync(
                         mismatch -> {
@@ -142,18 +148,12 @@ final class Connector {
         return look;
     }
 
-    private static void runApart(Runnable asking) {
-        Thread thread = new Thread(asking, "braid-client-check");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
     /** Checks whether a TLS listener requires SASL. Unlike {@link ListenerCheck}, this works with any TLS context. */
     private CompletableFuture<Optional<Throwable>> probeSasl(String host, int port) {
         Duration timeout = config.connectTimeout();
         SaslHandshakeRequestData question = new SaslHandshakeRequestData().setMechanism("");
         return ProtocolClient.connect(host, port, ApiVersionRanges.CATALOG, eventLoop, options(timeout))
-                .thenCompose(client -> call(client, ApiKeys.SASL_HANDSHAKE, SASL_HANDSHAKE_VERSION, question, timeout)
+                .thenCompose(client -> client.send(ApiKeys.SASL_HANDSHAKE.id, SASL_HANDSHAKE_VERSION, question, timeout)
                         .thenApply(response -> wantedLogin(host + ":" + port, (SaslHandshakeResponseData) response))
                         .whenComplete((response, any) -> client.close()))
                 .exceptionally(any -> Optional.empty());
@@ -180,7 +180,7 @@ final class Connector {
     }
 
     private CompletableFuture<ApiVersionRanges> negotiate(ProtocolClient client, Duration timeout) {
-        return call(client, ApiKeys.API_VERSIONS, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
+        return client.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
                 .thenApply(reply -> {
                     ApiVersionsResponseData response = (ApiVersionsResponseData) reply;
                     Errors.forCode(response.errorCode()).maybeThrow();
@@ -192,10 +192,5 @@ final class Connector {
         return config.sasl()
                 .map(login -> LoginExchange.run(client, login, host, timeout))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
-    }
-
-    private static CompletableFuture<ApiMessage> call(
-            ProtocolClient client, ApiKeys key, short version, ApiMessage request, Duration timeout) {
-        return client.send(key.id, version, request, timeout);
     }
 }

@@ -11,11 +11,6 @@ public final class ShardLeaders {
         return table.throughGateway();
     }
 
-    /** Returns the id of the broker that leads a partition's shard, or {@link ShardTable#NONE}. */
-    public static int of(RoutingTable table, PlacedTopic topic, int partition) {
-        return table.shardLeader(topic, partition);
-    }
-
     /** Returns a leader with the address through which the client reaches it. */
     public static Optional<BrokerNode> node(RoutingTable table, int leader) {
         return table.throughGateway() && leader != ShardTable.NONE
