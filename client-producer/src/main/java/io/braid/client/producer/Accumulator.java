@@ -462,7 +462,7 @@ final class Accumulator {
     }
 
     private void split(PartitionState state, Batch batch) {
-        BatchSplit.Halves halves = space.halve(batch, BatchWriter.HEADER_BYTES);
+        BatchSplit.Halves halves = BatchSplit.halve(batch, space.pool());
         batches.replace(batch, halves);
         state.retry(halves.first());
         state.retry(halves.second());
@@ -719,7 +719,7 @@ final class Accumulator {
     }
 
     long usedBytes() {
-        return space.usedBytes();
+        return space.pool().usedBytes();
     }
 
     /** Returns the number of partitions with unacknowledged records. */
@@ -730,7 +730,7 @@ final class Accumulator {
     /** Releases the memory that no batch is using. */
     void close() {
         lanes.all().forEach(space::leave);
-        space.close();
+        space.pool().close();
     }
 
     private void complete(Batch batch, long baseOffset, long logAppendTimeMs, RuntimeException failure) {

@@ -11,6 +11,7 @@ final class Appender {
     private final AccumulatorSettings settings;
     private final Leaders leaders;
     private final Pending pending;
+    private final BufferPool pool;
     private long nextBatchId;
 
     /** Looks up partition leaders. */
@@ -24,6 +25,7 @@ final class Appender {
         this.settings = settings;
         this.leaders = leaders;
         this.pending = pending;
+        this.pool = pending.space.pool();
     }
 
     /** Returns the id of the newest batch. Batch ids are increasing. */
@@ -47,7 +49,7 @@ final class Appender {
             Object listener,
             LongSupplier clock) {
         PartitionState state = pending.get(topic, partition);
-        if (listener != null && !pending.space.charge(LISTENER_BYTES)) {
+        if (listener != null && !pool.charge(LISTENER_BYTES)) {
             return Accumulator.Appended.NO_MEMORY;
         }
         Batch batch = state == null ? null : state.open;
@@ -55,7 +57,7 @@ final class Appender {
                 ? 0
                 : RecordFormat.bodySize(batch.count, timestamp - batch.baseTimestamp, key, value, headers);
         int size = RecordFormat.sizeWithLength(body);
-        if (batch == null || batch.bytes + size > settings.batchBytes()) {
+        if (batch == null || (batch.bytes + size > settings.batchBytes() && !batch.hasCondition())) {
             return startBatch(topic, partition, state, timestamp, key, value, headers, listener, clock);
         }
         Run run = pending.space.next(state.lane, batch, size);
@@ -80,63 +82,37 @@ final class Appender {
      */
     Accumulator.Appended appendAt(
             TopicState topic, long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
-        SharedAccumulator.Append first = records.get(0);
-        PartitionState known = pending.get(topic, first.partition());
-        if (!pending.space.charge(LISTENER_BYTES)) {
-            return Accumulator.Appended.NO_MEMORY;
+        int partition = records.get(0).partition();
+        PartitionState state = pending.get(topic, partition);
+        if (state != null && state.open != null) {
+            pending.closeOpen(state);
         }
-        Accumulator.Appended started = startBatch(
-                topic,
-                first.partition(),
-                known,
-                first.timestamp(),
-                first.key(),
-                first.value(),
-                first.headers(),
-                first.listener(),
-                clock);
-        if (started == Accumulator.Appended.NO_MEMORY) {
-            return started;
-        }
-        PartitionState state = pending.get(topic, first.partition());
-        Batch batch = state.open;
-        batch.requiredEndOffset = end;
-        for (SharedAccumulator.Append record : records.subList(1, records.size())) {
-            if (!add(state, batch, record)) {
+        for (SharedAccumulator.Append record : records) {
+            Accumulator.Appended appended = append(
+                    topic,
+                    partition,
+                    record.timestamp(),
+                    record.key(),
+                    record.value(),
+                    record.headers(),
+                    record.listener(),
+                    clock);
+            state = pending.get(topic, partition);
+            if (appended == Accumulator.Appended.NO_MEMORY) {
                 discardOpenBatch(state);
-                return Accumulator.Appended.NO_MEMORY;
+                return appended;
             }
+            state.open.requiredEndOffset = end;
         }
         pending.closeOpen(state);
         return Accumulator.Appended.SEND;
     }
 
-    private boolean add(PartitionState state, Batch batch, SharedAccumulator.Append record) {
-        long timestampDelta = record.timestamp() - batch.baseTimestamp;
-        int body = RecordFormat.bodySize(batch.count, timestampDelta, record.key(), record.value(), record.headers());
-        int size = RecordFormat.sizeWithLength(body);
-        if (!pending.space.charge(LISTENER_BYTES)) {
-            return false;
-        }
-        Run run = pending.space.next(state.lane, batch, size);
-        if (run == null) {
-            pending.space.uncharge(LISTENER_BYTES);
-            return false;
-        }
-        RecordFormat.write(
-                run.chunk.writer().position(run.end),
-                body,
-                batch.count,
-                timestampDelta,
-                record.key(),
-                record.value(),
-                record.headers());
-        run.end += size;
-        added(state, batch, record.timestamp(), size, record.listener(), false);
-        return true;
-    }
-
+    /** @param state null if the partition has no pending batches */
     private void discardOpenBatch(PartitionState state) {
+        if (state == null || state.open == null) {
+            return;
+        }
         Batch batch = state.open;
         state.open = null;
         state.lane.removeOpen(batch);
@@ -169,12 +145,12 @@ final class Appender {
         int body = RecordFormat.bodySize(0, 0, key, value, headers);
         int size = RecordFormat.sizeWithLength(body);
         Lane lane = known == null ? pending.lanes.to(leaders.of(topic, partition)) : known.lane;
-        if (!pending.space.charge(Batch.HEAP_BYTES)) {
+        if (!pool.charge(Batch.HEAP_BYTES)) {
             return noMemory(listener);
         }
         Run run = pending.space.first(lane, BatchWriter.HEADER_BYTES + size);
         if (run == null) {
-            pending.space.uncharge(Batch.HEAP_BYTES);
+            pool.uncharge(Batch.HEAP_BYTES);
             return noMemory(listener);
         }
         PartitionState state = known;
@@ -199,7 +175,7 @@ final class Appender {
 
     private Accumulator.Appended noMemory(Object listener) {
         if (listener != null) {
-            pending.space.uncharge(LISTENER_BYTES);
+            pool.uncharge(LISTENER_BYTES);
         }
         return Accumulator.Appended.NO_MEMORY;
     }

@@ -24,47 +24,34 @@ final class BatchList {
     }
 
     void add(Batch batch) {
-        batch.previousAll = newest;
-        if (newest == null) {
-            oldest = batch;
-        } else {
-            newest.nextAll = batch;
-        }
-        newest = batch;
+        link(newest, batch);
+        link(batch, null);
     }
 
     void remove(Batch batch) {
-        if (batch.previousAll == null) {
-            oldest = batch.nextAll;
-        } else {
-            batch.previousAll.nextAll = batch.nextAll;
-        }
-        if (batch.nextAll == null) {
-            newest = batch.previousAll;
-        } else {
-            batch.nextAll.previousAll = batch.previousAll;
-        }
+        link(batch.previousAll, batch.nextAll);
         batch.previousAll = null;
         batch.nextAll = null;
     }
 
     /** Replaces a batch with its halves. */
     void replace(Batch batch, BatchSplit.Halves halves) {
-        Batch before = batch.previousAll;
-        Batch after = batch.nextAll;
-        halves.first().previousAll = before;
-        halves.first().nextAll = halves.second();
-        halves.second().previousAll = halves.first();
-        halves.second().nextAll = after;
+        link(batch.previousAll, halves.first());
+        link(halves.first(), halves.second());
+        link(halves.second(), batch.nextAll);
+    }
+
+    /** Makes two batches neighbors. Null represents an end of the list. */
+    private void link(Batch before, Batch after) {
         if (before == null) {
-            oldest = halves.first();
+            oldest = after;
         } else {
-            before.nextAll = halves.first();
+            before.nextAll = after;
         }
         if (after == null) {
-            newest = halves.second();
+            newest = before;
         } else {
-            after.previousAll = halves.second();
+            after.previousAll = before;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.braid.client.producer;
 
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Splits a batch that the broker rejected as too large. The records keep their sequence numbers, so other batches are
@@ -15,19 +16,19 @@ final class BatchSplit {
     /**
      * Splits a batch. The halves may exceed the memory limit by the size of the batch until the original is released.
      */
-    static Halves halve(Batch batch, BufferPool pool, int headerBytes) {
+    static Halves halve(Batch batch, BufferPool pool) {
         int firstCount = batch.count / 2;
         Batch first = part(batch, 0);
         Batch second = part(batch, firstCount);
         first.sequence = batch.sequence;
         second.sequence = Sequences.next(batch.sequence, firstCount);
         int index = 0;
-        int skip = headerBytes;
+        int skip = BatchWriter.HEADER_BYTES;
         Halves halves = new Halves(first, second);
-        int capacity = batch.bytes + headerBytes + batch.count * 5;
+        int capacity = batch.bytes + BatchWriter.HEADER_BYTES + batch.count * 5;
         BufferChunk chunk = pool.chunkBeyondLimit(2 * capacity);
-        open(first, chunk, capacity, headerBytes);
-        open(second, chunk, capacity, headerBytes);
+        open(first, chunk, capacity);
+        open(second, chunk, capacity);
         for (Run run = batch.first; run != null; run = run.next) {
             ByteBuffer in = run.chunk.view(run.from + skip, run.size() - skip);
             skip = 0;
@@ -49,32 +50,31 @@ final class BatchSplit {
         return part;
     }
 
-    private static void open(Batch batch, BufferChunk chunk, int capacity, int headerBytes) {
+    private static void open(Batch batch, BufferChunk chunk, int capacity) {
         Run run = new Run(chunk, chunk.take(capacity), capacity);
-        run.end += headerBytes;
+        run.end += BatchWriter.HEADER_BYTES;
         batch.first = run;
         batch.last = run;
-        batch.bytes = headerBytes;
+        batch.bytes = BatchWriter.HEADER_BYTES;
     }
 
     private static void copy(ByteBuffer in, Batch whole, int index, Batch to, int firstIndex) {
-        int body = RecordFormat.readVarint(in);
+        int body = ByteUtils.readVarint(in);
         int end = in.position() + body;
         in.get(); // attributes
-        RecordFormat.readVarlong(in);
-        RecordFormat.readVarint(in);
+        ByteUtils.readVarlong(in);
+        ByteUtils.readVarint(in);
         int restBytes = end - in.position();
         long timestamp = whole.timestamp(index);
         long timestampDelta = timestamp - to.baseTimestamp;
         int offsetDelta = index - firstIndex;
-        int newBody =
-                1 + RecordFormat.sizeOfVarlong(timestampDelta) + RecordFormat.sizeOfVarint(offsetDelta) + restBytes;
+        int newBody = 1 + ByteUtils.sizeOfVarlong(timestampDelta) + ByteUtils.sizeOfVarint(offsetDelta) + restBytes;
         int size = RecordFormat.sizeWithLength(newBody);
         ByteBuffer out = to.first.chunk.view(to.first.end, size);
-        RecordFormat.writeVarint(out, newBody);
+        ByteUtils.writeVarint(newBody, out);
         out.put((byte) 0);
-        RecordFormat.writeVarlong(out, timestampDelta);
-        RecordFormat.writeVarint(out, offsetDelta);
+        ByteUtils.writeVarlong(timestampDelta, out);
+        ByteUtils.writeVarint(offsetDelta, out);
         out.put(in.slice(in.position(), restBytes));
         in.position(end);
         to.first.end += size;

@@ -17,13 +17,9 @@ import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
  * {@link io.braid.protocol.records.BatchHeader}). Stateless; may be called on any thread for an in-flight batch.
  */
 final class BatchWriter {
-    static final int HEADER_BYTES = 61;
+    static final int HEADER_BYTES = BatchHeader.SIZE;
 
-    private static final int LENGTH_PREFIX_BYTES = 12;
-    private static final int CRC_COVERED_FROM = 21;
-    private static final byte MAGIC = 2;
     private static final short NONE = -1;
-    private static final int TRANSACTIONAL = 1 << 4; // a bit of the attributes field
     private static final int COPY_BYTES = 16 << 10;
 
     private BatchWriter() {}
@@ -35,7 +31,7 @@ final class BatchWriter {
         }
         ByteBufferOutputStream buffer = new ByteBufferOutputStream(Math.max(512, batch.bytes / 2));
         buffer.position(HEADER_BYTES);
-        try (OutputStream out = codec.compression().wrapForOutput(buffer, MAGIC)) {
+        try (OutputStream out = codec.compression().wrapForOutput(buffer, BatchHeader.MAGIC)) {
             byte[] copy = new byte[Math.min(COPY_BYTES, batch.bytes)];
             int skip = HEADER_BYTES;
             for (Run run = batch.first; run != null; run = run.next) {
@@ -62,10 +58,11 @@ final class BatchWriter {
                 plain ? batch.first.chunk.view(batch.first.from, batch.first.size()) : batch.compressed.nioBuffer();
         int size = plain ? batch.bytes : header.remaining();
         header.putLong(0, 0); // base offset
-        header.putInt(8, size - LENGTH_PREFIX_BYTES);
+        header.putInt(8, size - BatchHeader.LENGTH_PREFIX_SIZE);
         header.putInt(12, -1); // leader epoch
-        header.put(16, MAGIC);
-        int attributes = (plain ? 0 : codec.id()) | (batch.identity.transactional() ? TRANSACTIONAL : 0);
+        header.put(16, BatchHeader.MAGIC);
+        int attributes =
+                (plain ? 0 : codec.id()) | (batch.identity.transactional() ? BatchHeader.TRANSACTIONAL_FLAG : 0);
         header.putShort(21, (short) attributes);
         header.putInt(23, batch.count - 1);
         header.putLong(27, batch.baseTimestamp);
@@ -75,7 +72,7 @@ final class BatchWriter {
         header.putShort(51, anonymous ? NONE : batch.identity.epoch());
         header.putInt(53, anonymous ? NONE : batch.sequence);
         header.putInt(57, batch.count);
-        header.putInt(17, crc(batch, plain, header.duplicate().position(CRC_COVERED_FROM)));
+        header.putInt(17, crc(batch, plain, header.duplicate().position(BatchHeader.CRC_COVERED_FROM)));
     }
 
     /**

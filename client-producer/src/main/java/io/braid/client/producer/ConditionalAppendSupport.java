@@ -3,17 +3,12 @@ package io.braid.client.producer;
 import io.braid.client.ClusterClient;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.ClientSoftware;
-import io.braid.client.network.Failures;
+import io.braid.client.network.Futures;
 import io.braid.protocol.BraidIdentity;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -47,18 +42,10 @@ final class ConditionalAppendSupport {
             return;
         }
         boolean mayWait = !cluster.eventLoop().inEventLoop();
-        CompletableFuture<Boolean> response = cluster.ask(
-                "support for conditional appends",
-                link -> query(link, cluster.config().requestTimeout()));
-        try {
-            supported = response.get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
-        } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException(
-                    "support for conditional appends is not known after " + maxWaitNs / 1_000_000 + " ms", e);
-        } catch (ExecutionException e) {
-            Throwable cause = Failures.cause(e.getCause());
-            throw cause instanceof RuntimeException known ? known : new ApiException(cause);
-        }
+        supported = Futures.await(
+                cluster.ask("support for conditional appends", this::query),
+                mayWait ? maxWaitNs : 0,
+                () -> "support for conditional appends is not known after " + maxWaitNs / 1_000_000 + " ms");
         if (!supported) {
             throw new UnsupportedVersionException(
                     "conditional appends require a Braid cluster whose " + FEATURE + " is at least " + firstLevel
@@ -67,9 +54,9 @@ final class ConditionalAppendSupport {
     }
 
     /** Requests the feature levels again, because a connection caches those from the time it was opened. */
-    private CompletableFuture<Boolean> query(BrokerLink link, Duration timeout) {
-        return link.send(ApiKeys.API_VERSIONS.id, API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), timeout)
-                .thenApply(response -> isSupported((ApiVersionsResponseData) response, firstLevel));
+    private CompletableFuture<Boolean> query(BrokerLink link) {
+        return link.request(API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), ApiVersionsResponseData.class)
+                .thenApply(response -> isSupported(response, firstLevel));
     }
 
     /**

@@ -12,11 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -36,7 +34,6 @@ final class CoordinatorCalls {
     /** A short backoff, because a transaction completes soon after its EndTxn response. */
     private static final long AWAIT_END_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private final ClusterClient cluster;
     private final Coordinator coordinator;
     private final Backoff backoff;
     private final Alarm alarm;
@@ -44,8 +41,6 @@ final class CoordinatorCalls {
     private Optional<ApiVersionRanges> brokerVersions = Optional.empty();
     private boolean inFlight;
     private boolean lastTry;
-    private boolean paused;
-    private long notBeforeNs;
     private Optional<RuntimeException> failure = Optional.empty();
 
     /** Builds a request for the version that the broker supports. */
@@ -61,18 +56,10 @@ final class CoordinatorCalls {
             Function<ApiMessage, Errors> error,
             CompletableFuture<ApiMessage> response) {}
 
-    CoordinatorCalls(ClusterClient cluster, Coordinator.Kind kind, String key, Random random) {
-        this.cluster = cluster;
-        this.backoff =
-                new Backoff(cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), random::nextDouble);
+    CoordinatorCalls(ClusterClient cluster, Coordinator.Kind kind, String key) {
+        this.backoff = cluster.newBackoff();
         this.alarm = new Alarm(cluster.eventLoop(), this::poll);
-        this.coordinator = new Coordinator(
-                cluster,
-                kind,
-                key,
-                new Backoff(cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), random::nextDouble),
-                alarm::now,
-                this::fail);
+        this.coordinator = new Coordinator(cluster, kind, key, cluster.newBackoff(), alarm::now, this::end);
     }
 
     /**
@@ -115,11 +102,10 @@ final class CoordinatorCalls {
             return;
         }
         long nowNs = System.nanoTime();
-        if (paused && notBeforeNs - nowNs > 0) {
-            alarm.at(notBeforeNs);
+        if (backoff.remainingNs(nowNs) > 0) {
+            alarm.at(backoff.endNs());
             return;
         }
-        paused = false;
         Optional<BrokerLink> link = coordinator.link(nowNs);
         if (link.isPresent()) {
             send(calls.peek(), link.get());
@@ -134,13 +120,12 @@ final class CoordinatorCalls {
             short version = to.versions().version(call.api(), call.highestVersion());
             ApiMessage request = call.request().in(version);
             inFlight = true;
-            to.send(call.api().id, version, request, cluster.config().requestTimeout())
-                    .whenComplete((response, lost) -> {
-                        inFlight = false;
-                        if (failure.isEmpty()) {
-                            onResponse(call, response, lost);
-                        }
-                    });
+            to.request(version, request, ApiMessage.class).whenComplete((response, lost) -> {
+                inFlight = false;
+                if (failure.isEmpty()) {
+                    onResponse(call, response, lost);
+                }
+            });
         } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
             inFlight = false;
             calls.remove();
@@ -164,9 +149,8 @@ final class CoordinatorCalls {
             if (moved) {
                 coordinator.moved();
             }
-            paused = true;
-            notBeforeNs =
-                    System.nanoTime() + (error == Errors.CONCURRENT_TRANSACTIONS ? AWAIT_END_NS : backoff.nextNs());
+            backoff.pauseUntil(
+                    System.nanoTime() + (error == Errors.CONCURRENT_TRANSACTIONS ? AWAIT_END_NS : backoff.nextNs()));
         } else {
             backoff.reset();
             lastTry = false;
@@ -174,10 +158,6 @@ final class CoordinatorCalls {
             call.response().complete(response);
         }
         poll();
-    }
-
-    private void fail(KafkaException cause) {
-        end(cause);
     }
 
     /** Fails all outstanding requests. */

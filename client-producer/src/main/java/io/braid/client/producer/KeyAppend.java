@@ -15,12 +15,11 @@ import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.text.KeyText;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -28,8 +27,6 @@ import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -88,18 +85,15 @@ final class KeyAppend {
         this.expected = expected.orElse(null);
         this.chargedBytes = chargedBytes;
         this.result = result;
-        backoff = new Backoff(
-                cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), () -> ThreadLocalRandom.current()
-                        .nextDouble());
+        this.backoff = cluster.newBackoff();
     }
 
     void startTimer() {
-        timer = cluster.eventLoop()
-                .schedule(
-                        () -> fail(new TimeoutException(describe() + " was not acknowledged within "
-                                + owner.config.deliveryTimeout() + ": " + obstacle)),
-                        owner.config.deliveryTimeout().toNanos(),
-                        TimeUnit.NANOSECONDS);
+        Duration timeout = owner.config.deliveryTimeout();
+        timer = cluster.schedule(
+                timeout.toNanos(),
+                () -> fail(new TimeoutException(
+                        describe() + " was not acknowledged within " + timeout + ": " + obstacle)));
     }
 
     /** @param free an unused producer epoch, or null to request one */
@@ -166,7 +160,7 @@ final class KeyAppend {
         } else if (cause instanceof RetriableException retriable) {
             retry(retriable);
         } else {
-            fail(cause instanceof RuntimeException known ? known : new ApiException(cause));
+            fail(Failures.unchecked(cause));
         }
     }
 
@@ -191,21 +185,14 @@ final class KeyAppend {
             cluster.refresh();
         }
         CompletableFuture<Void> elapsed = new CompletableFuture<>();
-        cluster.eventLoop().schedule(() -> elapsed.complete(null), backoff.nextNs(), TimeUnit.NANOSECONDS);
+        cluster.schedule(backoff.nextNs(), () -> elapsed.complete(null));
         await(elapsed, nothing -> advance());
     }
 
     private void requestIdentity() {
         obstacle = "no broker has assigned a producer id";
-        var request =
-                new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(Integer.MAX_VALUE);
-        CompletableFuture<ProducerIdentity> assigned = cluster.ask("a producer id", link -> link.send(
-                        ApiKeys.INIT_PRODUCER_ID.id,
-                        link.versions().version(ApiKeys.INIT_PRODUCER_ID, Sender.INIT_PRODUCER_ID_VERSIONS),
-                        request,
-                        cluster.config().requestTimeout())
-                .thenApply(message -> {
-                    var response = (InitProducerIdResponseData) message;
+        CompletableFuture<ProducerIdentity> assigned =
+                cluster.ask("a producer id", link -> Sender.initProducerId(link).thenApply(response -> {
                     Errors.forCode(response.errorCode()).maybeThrow();
                     return new ProducerIdentity(response.producerId(), response.producerEpoch());
                 }));
@@ -266,22 +253,11 @@ final class KeyAppend {
         obstacle = "broker " + leader + " has not responded";
         owner.metrics.onRequest(1);
         long sentNs = System.nanoTime();
-        await(
-                link.get()
-                        .send(
-                                ApiKeys.PRODUCE.id,
-                                version,
-                                request,
-                                cluster.config().requestTimeout()),
-                message -> {
-                    owner.metrics.onResponse(System.nanoTime() - sentNs);
-                    onResponse(((ProduceResponseData) message)
-                            .responses()
-                            .iterator()
-                            .next()
-                            .partitionResponses()
-                            .get(0));
-                });
+        await(link.get().request(version, request, ProduceResponseData.class), response -> {
+            owner.metrics.onResponse(System.nanoTime() - sentNs);
+            onResponse(
+                    response.responses().iterator().next().partitionResponses().get(0));
+        });
     }
 
     private void onResponse(PartitionProduceResponse response) {

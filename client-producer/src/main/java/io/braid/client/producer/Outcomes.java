@@ -5,23 +5,14 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Invokes the callbacks of completed batches. Runs on the event loop. */
-final class Outcomes {
+/**
+ * Invokes the callbacks of completed batches. Runs on the event loop.
+ *
+ * @param scope is notified of failures
+ * @param afterwards runs after the callbacks, to check pending flushes
+ */
+record Outcomes(ProducerMetrics metrics, BatchScope scope, Runnable afterwards) {
     private static final Logger log = LoggerFactory.getLogger(Outcomes.class);
-
-    private final ProducerMetrics metrics;
-    private final BatchScope scope;
-    private final Runnable afterwards;
-
-    /**
-     * @param scope is notified of failures
-     * @param afterwards runs after the callbacks, to check pending flushes
-     */
-    Outcomes(ProducerMetrics metrics, BatchScope scope, Runnable afterwards) {
-        this.metrics = metrics;
-        this.scope = scope;
-        this.afterwards = afterwards;
-    }
 
     static RuntimeException closed() {
         return new IllegalStateException("the producer was closed before the record was acknowledged");

@@ -1,7 +1,6 @@
 package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
-import io.braid.client.network.Backoff;
 import io.braid.client.routing.RoutingTable;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.keys.KeyCondition;
@@ -14,7 +13,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -109,10 +107,9 @@ public final class Producer<K, V> implements AutoCloseable {
     Producer(ProducerBuilder<K, V> builder, Optional<String> transactionalId) {
         config = builder.config();
         encoder = new RecordEncoder<>(
-                builder.keySerializer(), builder.valueSerializer(), builder.partitioner(), config.maxRequestBytes());
-        interceptors = new Interceptors<>(builder.interceptors());
-        String clientId = config.client().clientId();
-        metrics = new ProducerMetrics(builder.registry(), clientId);
+                builder.keySerializer, builder.valueSerializer, builder.partitioner, config.maxRequestBytes());
+        interceptors = new Interceptors<>(builder.interceptors);
+        metrics = new ProducerMetrics(builder.registry, config.client().clientId());
         long chunk = Math.max(MIN_CHUNK_BYTES, Math.min(MAX_CHUNK_BYTES, config.bufferBytes() / CHUNKS_PER_BUFFER));
         BufferPool pool = new BufferPool(PooledByteBufAllocator.DEFAULT, config.bufferBytes(), (int) chunk);
         shared = new SharedAccumulator(new Accumulator(
@@ -124,15 +121,13 @@ public final class Producer<K, V> implements AutoCloseable {
 
         conditions = new ConditionalAppendSupport(cluster, AppendCondition.FIRST_LEVEL);
         keyConditions = new ConditionalAppendSupport(cluster, KeyCondition.FIRST_LEVEL);
-        Random random = new Random();
-        Backoff backoff =
-                new Backoff(config.client().retryBackoff(), config.client().retryBackoffMax(), random::nextDouble);
-        transactions = transactionalId.map(id -> new Transactions(cluster, shared, id, builder.transactionTimeout()));
+
+        transactions = transactionalId.map(id -> new Transactions(cluster, shared, id, builder.transactionTimeout));
         BatchScope scope = transactions.isPresent() ? transactions.get() : BatchScope.NONE;
         Outcomes outcomes = new Outcomes(metrics, scope, this::checkFlushes);
-        sender = new Sender(cluster, shared, config, scope, outcomes, metrics, backoff);
+        sender = new Sender(cluster, shared, config, scope, outcomes, metrics);
         topics = new Topics(cluster, sender.routes());
-        metrics.gauges(clientId, shared::usedBytes, shared::activePartitions);
+        metrics.gauges(this::bufferedBytes, () -> shared.call(Accumulator::activePartitions));
         keyAppends = new KeyAppends(cluster, config, sender.routes(), metrics);
         cluster.addListener(sender);
         cluster.addListener(keyAppends);
@@ -318,7 +313,6 @@ public final class Producer<K, V> implements AutoCloseable {
             keyConditions.check(config.maxBlock().toNanos());
             keyAppends.submit(batch, expected, outcome);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             outcome.completeExceptionally(new InterruptException(e));
         } catch (RuntimeException e) {
             outcome.completeExceptionally(e);
@@ -327,9 +321,7 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     private void checkConditional(List<ProducerRecord<K, V>> records) {
-        if (closed) {
-            throw new IllegalStateException("the producer is closed");
-        }
+        checkOpen();
         if (config.acks() != Acks.ALL) {
             throw new IllegalStateException("a conditional append requires acks ALL, not " + config.acks());
         }
@@ -354,7 +346,6 @@ public final class Producer<K, V> implements AutoCloseable {
         try {
             appendTogether(end, records, listeners);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             listeners.forEach(listener -> listener.onCompletion(null, new InterruptException(e)));
         } catch (RuntimeException e) {
             listeners.forEach(listener -> listener.onCompletion(null, e));
@@ -397,9 +388,7 @@ public final class Producer<K, V> implements AutoCloseable {
 
     @SuppressWarnings("ReferenceEquality") // the same instance means that the record is unchanged
     private void doSend(ProducerRecord<K, V> given, SendCallback callback) {
-        if (closed) {
-            throw new IllegalStateException("the producer is closed");
-        }
+        checkOpen();
         ProducerRecord<K, V> record = given;
         SendCallback listener = callback;
         if (!interceptors.isEmpty()) {
@@ -409,7 +398,6 @@ public final class Producer<K, V> implements AutoCloseable {
         try {
             append(record, listener);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             listener.onCompletion(null, new InterruptException(e));
         } catch (RuntimeException e) {
             listener.onCompletion(null, e);
@@ -455,10 +443,14 @@ public final class Producer<K, V> implements AutoCloseable {
     }
 
     private void onNoMemory() {
+        checkOpen();
+        sender.wake();
+    }
+
+    private void checkOpen() {
         if (closed) {
             throw new IllegalStateException("the producer is closed");
         }
-        sender.wake();
     }
 
     // ---- flush and close
@@ -497,7 +489,6 @@ public final class Producer<K, V> implements AutoCloseable {
             future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             throw new InterruptException(e);
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
@@ -508,7 +499,7 @@ public final class Producer<K, V> implements AutoCloseable {
 
     private void checkFlushes() {
         for (Flush flush : List.copyOf(flushes)) {
-            if (shared.flushed(flush.upTo()) && flushes.remove(flush)) {
+            if (shared.call(accumulator -> accumulator.flushed(flush.upTo())) && flushes.remove(flush)) {
                 flush.done().complete(null);
             }
         }
@@ -577,9 +568,7 @@ public final class Producer<K, V> implements AutoCloseable {
      * @throws IllegalStateException if the producer is closed
      */
     public CompletableFuture<Void> prepare(Collection<String> names) {
-        if (closed) {
-            throw new IllegalStateException("the producer is closed");
-        }
+        checkOpen();
         return topics.prepare(List.copyOf(names), config.maxBlock().toNanos());
     }
 
@@ -594,14 +583,13 @@ public final class Producer<K, V> implements AutoCloseable {
         try {
             return topics.get(topic, -1, config.maxBlock().toNanos()).route().partitionCount();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             throw new InterruptException(e);
         }
     }
 
     /** Returns the memory used by buffered records, in bytes. */
     public long bufferedBytes() {
-        return shared.usedBytes();
+        return shared.call(Accumulator::usedBytes);
     }
 
     /** Returns the producer's current routing table. Beyond 20,000 topics, calling this method costs about 200 bytes of heap per topic. */

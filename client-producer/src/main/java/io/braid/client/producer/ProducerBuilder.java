@@ -15,12 +15,15 @@ import java.util.function.Consumer;
  * setting. Not thread-safe.
  */
 public final class ProducerBuilder<K, V> {
+    // The producer reads these settings directly, because ProducerConfig omits them.
+    final Serializer<K> keySerializer;
+    final Serializer<V> valueSerializer;
+    final List<ProducerInterceptor<K, V>> interceptors = new ArrayList<>();
+    Partitioner partitioner = Partitioner.byKey();
+    MeterRegistry registry = new CompositeMeterRegistry(); // an empty composite registry records nothing
+    Duration transactionTimeout = Duration.ofMinutes(1);
+
     private final ClientConfig.Builder client;
-    private final Serializer<K> keySerializer;
-    private final Serializer<V> valueSerializer;
-    private final List<ProducerInterceptor<K, V>> interceptors = new ArrayList<>();
-    private Partitioner partitioner = Partitioner.byKey();
-    private MeterRegistry registry = new CompositeMeterRegistry(); // an empty composite registry records nothing
     private Acks acks = Acks.ALL;
     private Optional<Boolean> idempotent = Optional.empty();
     private int retries = Integer.MAX_VALUE;
@@ -33,7 +36,6 @@ public final class ProducerBuilder<K, V> {
     private Duration maxBlock = Duration.ofMinutes(1);
     private Duration deliveryTimeout = Duration.ofMinutes(2);
     private int maxRequestsInFlight = PartitionState.MAX_IN_FLIGHT;
-    private Duration transactionTimeout = Duration.ofMinutes(1);
 
     ProducerBuilder(String bootstrap, Serializer<K> keySerializer, Serializer<V> valueSerializer) {
         this.client = ClientConfig.builder(bootstrap).clientId("braid-producer");
@@ -190,10 +192,6 @@ public final class ProducerBuilder<K, V> {
         return new TransactionalProducer<>(new Producer<>(this, Optional.of(transactionalId)));
     }
 
-    Duration transactionTimeout() {
-        return transactionTimeout;
-    }
-
     /** Returns the current settings, validated as in {@link #build}. */
     public ProducerConfig config() {
         return new ProducerConfig(
@@ -210,25 +208,5 @@ public final class ProducerBuilder<K, V> {
                 maxRequestsInFlight,
                 idempotent.orElse(acks == Acks.ALL),
                 retries);
-    }
-
-    Serializer<K> keySerializer() {
-        return keySerializer;
-    }
-
-    Serializer<V> valueSerializer() {
-        return valueSerializer;
-    }
-
-    Partitioner partitioner() {
-        return partitioner;
-    }
-
-    List<ProducerInterceptor<K, V>> interceptors() {
-        return interceptors;
-    }
-
-    MeterRegistry registry() {
-        return registry;
     }
 }

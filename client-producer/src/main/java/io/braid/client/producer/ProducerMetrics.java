@@ -14,7 +14,10 @@ import java.util.function.Supplier;
 
 /** The producer's metrics. They are updated per batch or request, never per record. Thread-safe. */
 final class ProducerMetrics {
+    private static final String PREFIX = "braid.producer.";
+
     private final MeterRegistry registry;
+    private final Tags tags;
     private final List<Meter> meters = new ArrayList<>();
     private final Counter records;
     private final Counter bytes;
@@ -28,57 +31,52 @@ final class ProducerMetrics {
 
     ProducerMetrics(MeterRegistry registry, String clientId) {
         this.registry = registry;
-        Tags tags = Tags.of("client.id", clientId);
-        records = keep(Counter.builder("braid.producer.records")
-                .description("Records acknowledged")
-                .tags(tags)
-                .register(registry));
-        bytes = keep(Counter.builder("braid.producer.bytes")
-                .description("Bytes of acknowledged batches before compression")
-                .baseUnit("bytes")
-                .tags(tags)
-                .register(registry));
-        errors = keep(Counter.builder("braid.producer.errors")
-                .description("Records that failed permanently")
-                .tags(tags)
-                .register(registry));
-        retries = keep(Counter.builder("braid.producer.retries")
-                .description("Batches queued for a retry after an error or a missing response")
-                .tags(tags)
-                .register(registry));
-        epochs = keep(Counter.builder("braid.producer.ids")
-                .description(
-                        "Producer ids requested: one at startup, and one whenever the epochs of an id are exhausted")
-                .tags(tags)
-                .register(registry));
-        batchBytes = keep(DistributionSummary.builder("braid.producer.batch.size")
-                .description("Size of acknowledged batches before compression")
-                .baseUnit("bytes")
-                .tags(tags)
-                .register(registry));
-        requestBatches = keep(DistributionSummary.builder("braid.producer.request.batches")
-                .description("Batches per request")
-                .tags(tags)
-                .register(registry));
-        requests = keep(Timer.builder("braid.producer.request.latency")
-                .description("Time from sending a request to receiving its response")
-                .tags(tags)
-                .register(registry));
-        blocked = keep(Timer.builder("braid.producer.blocked")
-                .description("Time that sends were blocked waiting for buffer memory")
+        this.tags = Tags.of("client.id", clientId);
+        records = counter("records", null, "Records acknowledged");
+        bytes = counter("bytes", "bytes", "Bytes of acknowledged batches before compression");
+        errors = counter("errors", null, "Records that failed permanently");
+        retries = counter("retries", null, "Batches queued for a retry after an error or a missing response");
+        epochs = counter(
+                "ids",
+                null,
+                "Producer ids requested: one at startup, and one whenever the epochs of an id are exhausted");
+        batchBytes = summary("batch.size", "bytes", "Size of acknowledged batches before compression");
+        requestBatches = summary("request.batches", null, "Batches per request");
+        requests = timer("request.latency", "Time from sending a request to receiving its response");
+        blocked = timer("blocked", "Time that sends were blocked waiting for buffer memory");
+    }
+
+    void gauges(Supplier<Number> usedBytes, Supplier<Number> partitions) {
+        gauge("buffer.used", "bytes", "Memory used by buffered records", usedBytes);
+        gauge("partitions.active", null, "Partitions with unacknowledged records", partitions);
+    }
+
+    private Counter counter(String name, String unit, String description) {
+        return keep(Counter.builder(PREFIX + name)
+                .description(description)
+                .baseUnit(unit)
                 .tags(tags)
                 .register(registry));
     }
 
-    void gauges(String clientId, Supplier<Number> usedBytes, Supplier<Number> partitions) {
-        keep(Gauge.builder("braid.producer.buffer.used", usedBytes)
-                .description("Memory used by buffered records")
-                .baseUnit("bytes")
-                .tags("client.id", clientId)
+    private DistributionSummary summary(String name, String unit, String description) {
+        return keep(DistributionSummary.builder(PREFIX + name)
+                .description(description)
+                .baseUnit(unit)
+                .tags(tags)
                 .register(registry));
-        keep(Gauge.builder("braid.producer.partitions.active", partitions)
-                .description("Partitions with unacknowledged records")
-                .tags("client.id", clientId)
+    }
+
+    private Timer timer(String name, String description) {
+        return keep(
+                Timer.builder(PREFIX + name).description(description).tags(tags).register(registry));
+    }
+
+    private void gauge(String name, String unit, String description, Supplier<Number> value) {
+        keep(Gauge.builder(PREFIX + name, value)
+                .description(description)
+                .baseUnit(unit)
+                .tags(tags)
                 .register(registry));
     }
 

@@ -5,23 +5,15 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.utils.Utils;
 
-/** Serializes records and chooses their partitions. Thread-safe if the serializers and partitioner are. */
-final class RecordEncoder<K, V> {
+/**
+ * Serializes records and chooses their partitions. Thread-safe if the serializers and partitioner are.
+ *
+ * @param maxBytes the maximum size of records that are sent together
+ */
+record RecordEncoder<K, V>(
+        Serializer<K> keySerializer, Serializer<V> valueSerializer, Partitioner partitioner, int maxBytes) {
     static final Partitioner BY_KEY =
             (topic, key, count) -> key == null ? Partitioner.STICKY : Utils.toPositive(Utils.murmur2(key)) % count;
-
-    private final Serializer<K> keySerializer;
-    private final Serializer<V> valueSerializer;
-    private final Partitioner partitioner;
-    private final int maxBytes;
-
-    /** @param maxBytes the maximum size of records that are sent together */
-    RecordEncoder(Serializer<K> keySerializer, Serializer<V> valueSerializer, Partitioner partitioner, int maxBytes) {
-        this.keySerializer = keySerializer;
-        this.valueSerializer = valueSerializer;
-        this.partitioner = partitioner;
-        this.maxBytes = maxBytes;
-    }
 
     byte[] key(ProducerRecord<K, V> record) {
         return serialize(keySerializer, record.topic(), record.key());

@@ -3,20 +3,12 @@ package io.braid.client.producer;
 import java.util.Optional;
 
 /**
- * Allocates space for records as runs of bytes in chunks that all partitions of a broker share, and accounts for heap
- * overhead. Guarded by the producer's lock.
+ * Allocates space for records as runs of bytes in chunks that all partitions of a broker share. Guarded by the producer's lock.
+ *
+ * @param batchBytes the maximum total size of a batch's runs, unless a single record is larger
  */
-final class RecordSpace {
+record RecordSpace(BufferPool pool, int batchBytes) {
     private static final int MAX_RUN_BYTES = 16 << 10;
-
-    private final BufferPool pool;
-    private final int batchBytes;
-
-    /** @param batchBytes the maximum total size of a batch's runs, unless a single record is larger */
-    RecordSpace(BufferPool pool, int batchBytes) {
-        this.pool = pool;
-        this.batchBytes = batchBytes;
-    }
 
     /** Allocates the first run of a batch with exactly the given size. Returns null if memory is exhausted. */
     Run first(Lane lane, int size) {
@@ -67,19 +59,6 @@ final class RecordSpace {
         }
     }
 
-    /** Charges heap bytes to the buffer pool. Returns false if memory is exhausted. */
-    boolean charge(int bytes) {
-        return pool.charge(bytes);
-    }
-
-    void uncharge(int bytes) {
-        pool.uncharge(bytes);
-    }
-
-    BatchSplit.Halves halve(Batch batch, int headerBytes) {
-        return BatchSplit.halve(batch, pool, headerBytes);
-    }
-
     /** Releases the memory of a batch. */
     void release(Batch batch) {
         for (Run run = batch.first; run != null; run = run.next) {
@@ -91,13 +70,5 @@ final class RecordSpace {
             batch.compressed.release();
             batch.compressed = null;
         }
-    }
-
-    long usedBytes() {
-        return pool.usedBytes();
-    }
-
-    void close() {
-        pool.close();
     }
 }

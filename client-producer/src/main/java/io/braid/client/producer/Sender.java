@@ -10,6 +10,7 @@ import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 final class Sender implements ClusterClient.Listener {
     private static final Logger log = LoggerFactory.getLogger(Sender.class);
     static final int PRODUCE_VERSIONS = 13;
-    static final int INIT_PRODUCER_ID_VERSIONS = 5;
+    private static final int INIT_PRODUCER_ID_VERSIONS = 5;
 
     private final ClusterClient cluster;
     private final EventLoop eventLoop;
@@ -57,8 +57,6 @@ final class Sender implements ClusterClient.Listener {
     private final Backoff identityBackoff;
     private final Map<Lane, ArrayDeque<PendingCompression>> packing = new HashMap<>();
     private boolean producerIdRequested;
-    private long identityNotBeforeNs;
-    private boolean identityPaused;
     private boolean closed;
 
     /** The batches of one request during compression. Requests are sent in the order in which they were drained. */
@@ -78,8 +76,7 @@ final class Sender implements ClusterClient.Listener {
             ProducerConfig config,
             BatchScope scope,
             Outcomes outcomes,
-            ProducerMetrics metrics,
-            Backoff identityBackoff) {
+            ProducerMetrics metrics) {
         this.cluster = cluster;
         this.eventLoop = cluster.eventLoop();
         this.shared = shared;
@@ -87,7 +84,7 @@ final class Sender implements ClusterClient.Listener {
         this.scope = scope;
         this.outcomes = outcomes;
         this.metrics = metrics;
-        this.identityBackoff = identityBackoff;
+        this.identityBackoff = cluster.newBackoff();
         this.alarm = new Alarm(eventLoop, this::poll);
         this.stalls = new StalledRequests(cluster);
         this.routes = new TopicRoutes(cluster, shared, alarm::now);
@@ -126,7 +123,7 @@ final class Sender implements ClusterClient.Listener {
             nextNs = Math.min(nextNs, serve(lane, nowNs));
         }
         scope.poll();
-        nextNs = Math.min(nextNs, shared.nextInNs(nowNs));
+        nextNs = Math.min(nextNs, shared.call(accumulator -> accumulator.nextInNs(nowNs)));
         if (nextNs != Long.MAX_VALUE) {
             alarm.at(nowNs + nextNs);
         }
@@ -179,11 +176,7 @@ final class Sender implements ClusterClient.Listener {
             if (next.failure == null && !closed) {
                 send(lane, next.batches);
             } else {
-                RuntimeException reason = next.failure == null ? Outcomes.closed() : next.failure;
-                done(lane, accumulator -> {
-                    long nowNs = System.nanoTime();
-                    next.batches.forEach(batch -> accumulator.failUnsendable(batch, reason, nowNs));
-                });
+                failUnsendable(lane, next.batches, next.failure == null ? Outcomes.closed() : next.failure);
             }
         }
         if (queue.isEmpty()) {
@@ -208,23 +201,19 @@ final class Sender implements ClusterClient.Listener {
                     ? scope.produceVersions()
                     : Math.min(scope.produceVersions(), ProduceCall.FIRST_VERSION_WITH_IDS - 1);
             short version = to.versions().version(ApiKeys.PRODUCE, limit);
-            int timeoutMs = Math.toIntExact(config.client().requestTimeout().toMillis());
-            ApiMessage request = call.request(version, config.acks(), timeoutMs, scope.transactionalId());
+            Duration timeout = config.client().requestTimeout();
+            ApiMessage request =
+                    call.request(version, config.acks(), Math.toIntExact(timeout.toMillis()), scope.transactionalId());
             if (config.acks() == Acks.NONE) {
-                to.sendUnanswered(
-                                ApiKeys.PRODUCE.id,
-                                version,
-                                request,
-                                config.client().requestTimeout())
+                to.sendUnanswered(ApiKeys.PRODUCE.id, version, request, timeout)
                         .whenComplete((nothing, failure) -> written(lane, call, failure));
             } else {
-                CompletableFuture<ApiMessage> sent = to.send(
-                        ApiKeys.PRODUCE.id, version, request, config.client().requestTimeout());
+                CompletableFuture<ApiMessage> sent = to.send(ApiKeys.PRODUCE.id, version, request, timeout);
                 stalls.onSent(lane.broker, sentNs);
                 sent.whenComplete((response, failure) -> onResponse(lane, to, call, response, failure, sentNs));
             }
         } catch (RuntimeException e) { // the version is unsupported, or the request cannot be encoded
-            failUnsendable(lane, call, e);
+            failUnsendable(lane, call.batches(), e);
         }
     }
 
@@ -258,17 +247,14 @@ final class Sender implements ClusterClient.Listener {
                 silent.forEach(batch -> accumulator.failUnsendable(batch, reason, nowNs));
             }
         });
-        OptionalLong version = MetadataVersionTag.of(response);
-        if (version.isPresent()) {
-            cluster.seen(from, version.getAsLong());
-        }
+        cluster.seen(from, MetadataVersionTag.of(response).orElse(0));
     }
 
     private void onRequestFailed(Lane lane, ProduceCall call, Throwable failure) {
         if (failure instanceof IOException || failure instanceof java.util.concurrent.TimeoutException) {
-            lost(lane, call, connectionFailure(failure));
+            lost(lane, call, Failures.ofRequest(failure));
         } else {
-            failUnsendable(lane, call, new ApiException("the request could not be sent", failure));
+            failUnsendable(lane, call.batches(), new ApiException("the request could not be sent", failure));
         }
     }
 
@@ -344,17 +330,11 @@ final class Sender implements ClusterClient.Listener {
         });
     }
 
-    private void failUnsendable(Lane lane, ProduceCall call, RuntimeException cause) {
+    private void failUnsendable(Lane lane, List<Batch> batches, RuntimeException cause) {
         done(lane, accumulator -> {
             long nowNs = System.nanoTime();
-            call.batches().forEach(batch -> accumulator.failUnsendable(batch, cause, nowNs));
+            batches.forEach(batch -> accumulator.failUnsendable(batch, cause, nowNs));
         });
-    }
-
-    private static RuntimeException connectionFailure(Throwable failure) {
-        return failure instanceof java.util.concurrent.TimeoutException
-                ? new TimeoutException(failure.getMessage(), failure)
-                : new DisconnectException(failure.getMessage(), failure);
     }
 
     private void done(Lane lane, java.util.function.Consumer<Accumulator> outcome) {
@@ -376,8 +356,8 @@ final class Sender implements ClusterClient.Listener {
         if (producerIdRequested) {
             return;
         }
-        if (identityPaused && identityNotBeforeNs - nowNs > 0) {
-            alarm.at(identityNotBeforeNs);
+        if (identityBackoff.remainingNs(nowNs) > 0) {
+            alarm.at(identityBackoff.endNs());
             return;
         }
         Optional<BrokerLink> link = cluster.anyLink(nowNs);
@@ -386,26 +366,24 @@ final class Sender implements ClusterClient.Listener {
         }
         producerIdRequested = true;
         metrics.onIdentity();
-        InitProducerIdRequestData request =
-                new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(Integer.MAX_VALUE);
-        short version = link.get().versions().version(ApiKeys.INIT_PRODUCER_ID, INIT_PRODUCER_ID_VERSIONS);
-        link.get()
-                .send(
-                        ApiKeys.INIT_PRODUCER_ID.id,
-                        version,
-                        request,
-                        config.client().requestTimeout())
-                .whenComplete(this::onIdentity);
+        initProducerId(link.get()).whenComplete(this::onIdentity);
     }
 
-    private void onIdentity(ApiMessage message, Throwable failure) {
+    /** Requests a producer id without a transactional id. */
+    static CompletableFuture<InitProducerIdResponseData> initProducerId(BrokerLink link) {
+        InitProducerIdRequestData request =
+                new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(Integer.MAX_VALUE);
+        return link.requestUpTo(INIT_PRODUCER_ID_VERSIONS, request, InitProducerIdResponseData.class);
+    }
+
+    private void onIdentity(InitProducerIdResponseData response, Throwable failure) {
         producerIdRequested = false;
         if (failure == null) {
-            InitProducerIdResponseData response = (InitProducerIdResponseData) message;
+
             Errors error = Errors.forCode(response.errorCode());
             if (error == Errors.NONE) {
                 identityBackoff.reset();
-                identityPaused = false;
+
                 log.debug("producer id={} epoch={}", response.producerId(), response.producerEpoch());
                 change(accumulator ->
                         accumulator.identity(new ProducerIdentity(response.producerId(), response.producerEpoch())));
@@ -417,8 +395,7 @@ final class Sender implements ClusterClient.Listener {
                 change(accumulator -> accumulator.abandonAll(error.exception(), System.nanoTime()));
             }
         }
-        identityPaused = true;
-        identityNotBeforeNs = System.nanoTime() + identityBackoff.nextNs();
+        identityBackoff.pause(System.nanoTime());
         wake();
     }
 

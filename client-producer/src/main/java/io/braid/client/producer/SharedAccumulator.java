@@ -1,7 +1,6 @@
 package io.braid.client.producer;
 
 import io.braid.client.RecordHeader;
-import io.braid.client.routing.TopicRoute;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,15 +40,6 @@ final class SharedAccumulator {
         /** Returns a key that uniquely identifies the partition. */
         TopicPartition partitionKey() {
             return new TopicPartition(topic.name, partition);
-        }
-    }
-
-    TopicState newTopic(TopicRoute route) {
-        lock.lock();
-        try {
-            return accumulator.newTopic(route);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -134,40 +124,10 @@ final class SharedAccumulator {
 
     /** Starts a flush, and wakes threads that are waiting for memory, in case the producer has been closed. */
     long flush() {
-        lock.lock();
-        try {
+        return call(locked -> {
             changed.signalAll();
-            return accumulator.flush();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    boolean flushed(long id) {
-        lock.lock();
-        try {
-            return accumulator.flushed(id);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    long usedBytes() {
-        lock.lock();
-        try {
-            return accumulator.usedBytes();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    int activePartitions() {
-        lock.lock();
-        try {
-            return accumulator.activePartitions();
-        } finally {
-            lock.unlock();
-        }
+            return locked.flush();
+        });
     }
 
     // ---- the event loop
@@ -204,33 +164,9 @@ final class SharedAccumulator {
         }
     }
 
-    /** Returns whether any batch is unacknowledged or still in flight. */
-    boolean hasUnfinished() {
-        lock.lock();
-        try {
-            return accumulator.hasUnfinished();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /** Applies a function to the transaction gate under the lock. */
     <T> T gate(Function<TransactionGate, T> question) {
-        lock.lock();
-        try {
-            return question.apply(accumulator.gate());
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    long nextInNs(long nowNs) {
-        lock.lock();
-        try {
-            return accumulator.nextInNs(nowNs);
-        } finally {
-            lock.unlock();
-        }
+        return call(locked -> question.apply(locked.gate()));
     }
 
     /** Applies a change to the accumulator, wakes threads waiting for memory, and returns the completed batches. */

@@ -125,7 +125,7 @@ final class TopicRoutes implements PrefixListener {
             evictIdle();
         }
         cluster.use(route.name());
-        TopicState topic = shared.newTopic(route);
+        TopicState topic = shared.call(accumulator -> accumulator.newTopic(route));
         tracked.put(topic.name, topic);
         if (tracked.size() > WatchApi.MAX_TOPICS) {
             evictable.add(topic);

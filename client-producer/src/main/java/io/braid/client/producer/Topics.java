@@ -1,11 +1,10 @@
 package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
-import io.braid.client.network.Failures;
+import io.braid.client.network.Futures;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.ApiException;
@@ -13,16 +12,8 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** The topics that a producer uses. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
-final class Topics {
+record Topics(ClusterClient cluster, TopicRoutes routes) {
     private static final long RETRY_INTERVAL_MS = 20;
-
-    private final ClusterClient cluster;
-    private final TopicRoutes routes;
-
-    Topics(ClusterClient cluster, TopicRoutes routes) {
-        this.cluster = cluster;
-        this.routes = routes;
-    }
 
     /**
      * Returns a topic, waiting until it and the given partition are known.
@@ -57,20 +48,12 @@ final class Topics {
 
     private TopicState fetchMetadata(String name, long maxWaitNs) throws InterruptedException {
         boolean mayWait = maxWaitNs > 0 && !cluster.eventLoop().inEventLoop();
-        try {
-            return CompletableFuture.completedFuture(name)
-                    .thenComposeAsync(routes::fetch, this::execute)
-                    .get(mayWait ? maxWaitNs : 0, TimeUnit.NANOSECONDS);
-        } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException(
-                    "topic " + name + " not known after " + maxWaitNs / 1_000_000
-                            + " ms: it may not exist, or none of the brokers "
-                            + cluster.config().bootstrap() + " is responding",
-                    e);
-        } catch (ExecutionException e) {
-            Throwable cause = Failures.cause(e.getCause());
-            throw cause instanceof RuntimeException known ? known : new ApiException(cause);
-        }
+        return Futures.await(
+                CompletableFuture.completedFuture(name).thenComposeAsync(routes::fetch, this::execute),
+                mayWait ? maxWaitNs : 0,
+                () -> "topic " + name + " not known after " + maxWaitNs / 1_000_000
+                        + " ms: it may not exist, or none of the brokers "
+                        + cluster.config().bootstrap() + " is responding");
     }
 
     private void execute(Runnable task) {

@@ -14,14 +14,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Translates broker errors into exceptions for a transactional producer, and classifies them. Immutable. */
-final class TransactionFailures {
-    private final String transactionalId;
-    private final Duration timeout;
-
-    TransactionFailures(String transactionalId, Duration timeout) {
-        this.transactionalId = transactionalId;
-        this.timeout = timeout;
-    }
+record TransactionFailures(String transactionalId, Duration timeout) {
 
     /** Returns whether the producer cannot continue. Aborting the transaction recovers from all other errors. */
     static boolean isFatal(RuntimeException failure) {

@@ -27,20 +27,12 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Builds the requests for one transactional id and interprets their responses. Immutable. */
-final class TransactionMessages {
+record TransactionMessages(String transactionalId, int timeoutMs) {
     static final int FIRST_OFFSETS_WITH_IDS = 6;
 
     private static final int FIRST_OFFSETS_WITH_TAGS = 3;
 
     private static final int NO_EPOCH = -1;
-
-    private final String transactionalId;
-    private final int timeoutMs;
-
-    TransactionMessages(String transactionalId, int timeoutMs) {
-        this.transactionalId = transactionalId;
-        this.timeoutMs = timeoutMs;
-    }
 
     /**
      * @param as the producer's current identity, or {@link ProducerIdentity#NONE} to fence the previous owner of

@@ -1,16 +1,13 @@
 package io.braid.client.producer;
 
 import io.braid.client.MemberOffsets;
+import io.braid.client.network.Futures;
 import io.braid.client.routing.RoutingTable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -150,20 +147,10 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
     }
 
     private CompletableFuture<Void> onLoop(Function<Transactions, CompletableFuture<Void>> task) {
-        CompletableFuture<Void> result = new CompletableFuture<>();
-        try {
-            producer.eventLoop()
-                    .execute(() -> task.apply(producer.transactions()).whenComplete((done, failed) -> {
-                        if (failed == null) {
-                            result.complete(null);
-                        } else {
-                            result.completeExceptionally(failed);
-                        }
-                    }));
-        } catch (RejectedExecutionException e) {
-            result.completeExceptionally(new IllegalStateException("the producer is closed", e));
-        }
-        return result;
+        return Futures.onLoop(
+                producer.eventLoop(),
+                "the producer is closed",
+                result -> Futures.forward(task.apply(producer.transactions()), result));
     }
 
     private void await(CompletableFuture<Void> future, Duration limit, String late) {
@@ -171,14 +158,9 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
             throw new IllegalStateException("this method blocks and must not be called on the client's event loop");
         }
         try {
-            future.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            Futures.await(future, limit.toNanos(), () -> late);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             throw new InterruptException(e);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException known ? known : new ApiException(e.getCause());
-        } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException(late, e);
         }
     }
 

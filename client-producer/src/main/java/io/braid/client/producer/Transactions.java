@@ -8,7 +8,6 @@ import io.braid.client.network.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -57,7 +56,6 @@ final class Transactions implements BatchScope {
     private final TransactionMessages messages;
     private final TransactionFailures failures;
     private final CoordinatorCalls coordinator;
-    private final Random random = new Random();
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private Optional<GroupCalls> group = Optional.empty();
     private Sender sender;
@@ -96,7 +94,7 @@ final class Transactions implements BatchScope {
         this.transactionalId = transactionalId;
         this.messages = new TransactionMessages(transactionalId, Math.toIntExact(timeout.toMillis()));
         this.failures = new TransactionFailures(transactionalId, timeout);
-        this.coordinator = new CoordinatorCalls(cluster, Coordinator.Kind.TRANSACTION, transactionalId, random);
+        this.coordinator = new CoordinatorCalls(cluster, Coordinator.Kind.TRANSACTION, transactionalId);
         rejectRecords(noTransaction());
     }
 
@@ -121,7 +119,7 @@ final class Transactions implements BatchScope {
                 stage = Stage.READY;
                 started.complete(null);
             } else {
-                onFatal(exception(failed));
+                onFatal(Failures.unchecked(failed));
             }
         });
     }
@@ -156,11 +154,6 @@ final class Transactions implements BatchScope {
         if (error != Errors.NONE) {
             throw failures.of(error);
         }
-    }
-
-    private static RuntimeException exception(Throwable failed) {
-        Throwable cause = Failures.cause(failed);
-        return cause instanceof RuntimeException known ? known : new ApiException(cause);
     }
 
     // ---- application calls
@@ -209,8 +202,8 @@ final class Transactions implements BatchScope {
                         done.complete(null);
                     } else {
                         forgetGroup();
-                        onFailure(exception(failed));
-                        done.completeExceptionally(fatal.or(() -> failure).orElseGet(() -> exception(failed)));
+                        onFailure(Failures.unchecked(failed));
+                        done.completeExceptionally(fatal.or(() -> failure).orElseGet(() -> Failures.unchecked(failed)));
                     }
                     sender.wake();
                 });
@@ -256,7 +249,7 @@ final class Transactions implements BatchScope {
         if (group.filter(calls -> calls.id().equals(groupId)).isEmpty()) {
             forgetGroup();
             group = Optional.of(
-                    new GroupCalls(groupId, new CoordinatorCalls(cluster, Coordinator.Kind.GROUP, groupId, random)));
+                    new GroupCalls(groupId, new CoordinatorCalls(cluster, Coordinator.Kind.GROUP, groupId)));
         }
         return group.get().calls();
     }
@@ -350,7 +343,7 @@ final class Transactions implements BatchScope {
                     if (failed == null) {
                         sender.change(accumulator -> accumulator.announced(partitions));
                     } else {
-                        onFailure(exception(failed));
+                        onFailure(Failures.unchecked(failed));
                     }
                     sender.wake();
                 });
@@ -361,7 +354,7 @@ final class Transactions implements BatchScope {
         if (!now.commit) {
             group.ifPresent(calls -> calls.calls().stopRetrying());
         }
-        return announcements == 0 && offsets == 0 && !shared.hasUnfinished();
+        return announcements == 0 && offsets == 0 && !shared.call(Accumulator::hasUnfinished);
     }
 
     private void sendEnd(End now) {
@@ -375,13 +368,13 @@ final class Transactions implements BatchScope {
                 initProducerId(identity).whenComplete((renewed, rejected) -> {
                     ended(now); // The transaction is committed, even if the producer cannot continue.
                     if (rejected != null) {
-                        onFatal(exception(rejected));
+                        onFatal(Failures.unchecked(rejected));
                     }
                 });
             } else if (failed == null) {
                 ended(now);
             } else {
-                notEnded(now, exception(failed));
+                notEnded(now, Failures.unchecked(failed));
             }
         });
     }

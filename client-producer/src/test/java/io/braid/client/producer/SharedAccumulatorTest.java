@@ -27,7 +27,8 @@ class SharedAccumulatorTest {
             accumulator.reroute(Tables.of("t", 0, 1));
             accumulator.identity(new ProducerIdentity(42, (short) 3));
         });
-        TopicState topic = shared.newTopic(Tables.of("t", 0, 1).topic("t").orElseThrow());
+        TopicState topic = shared.call(accumulator ->
+                accumulator.newTopic(Tables.of("t", 0, 1).topic("t").orElseThrow()));
         while (shared.append(topic, 0, 1, null, VALUE, List.of(), null) != Accumulator.Appended.NO_MEMORY) {}
         AtomicInteger wakes = new AtomicInteger();
         CountDownLatch waits = new CountDownLatch(1);
