@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePa
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTopic;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -85,14 +84,11 @@ final class AcknowledgementSender implements BrokerLink.Listener {
                             .setAcknowledgementBatches(ranges(some)));
         });
         inFlight++;
-        link.send(ApiKeys.SHARE_ACKNOWLEDGE.id, ShareContext.VERSION, request, context.requestTimeout())
+        link.request(ShareContext.VERSION, request, ShareAcknowledgeResponseData.class)
                 .whenComplete((response, failure) -> {
                     inFlight--;
-                    byPartition.forEach((partition, some) -> onResult(
-                            some,
-                            failure == null
-                                    ? error((ShareAcknowledgeResponseData) response, partition)
-                                    : Failures.cause(failure)));
+                    byPartition.forEach((partition, some) ->
+                            onResult(some, failure == null ? error(response, partition) : Failures.cause(failure)));
                     context.wake().run();
                 });
     }

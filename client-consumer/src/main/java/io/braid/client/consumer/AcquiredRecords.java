@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * One partition's batches from a ShareFetch response. The first handler thread that needs a record decodes them, which
@@ -24,7 +25,7 @@ final class AcquiredRecords {
      */
     AcquiredRecords(TopicPartition partition, ByteBuffer received, long[] offsets) {
         this.partition = partition;
-        this.batches = ByteBuffer.wrap(Bytes.copy(received));
+        this.batches = ByteBuffer.wrap(Utils.toArray(received));
         this.offsets = offsets;
     }
 

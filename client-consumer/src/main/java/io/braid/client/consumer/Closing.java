@@ -14,20 +14,10 @@ import org.slf4j.LoggerFactory;
  * resources regardless of the outcome. Owned by the closing thread, which runs the application's tasks while it waits.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
-final class Closing {
+record Closing(ConsumerParts parts, Optional<PushDelivery<?, ?>> handlers, Selection selection) {
     private static final Logger log = LoggerFactory.getLogger(Closing.class);
     private static final long END_MS = 5_000;
     private static final long RECHECK_NS = 100_000_000;
-
-    private final ConsumerParts parts;
-    private final Optional<PushDelivery<?, ?>> handlers;
-    private final Selection selection;
-
-    Closing(ConsumerParts parts, Optional<PushDelivery<?, ?>> handlers, Selection selection) {
-        this.parts = parts;
-        this.handlers = handlers;
-        this.selection = selection;
-    }
 
     /**
      * Returns whether all steps finished in time. The caller must then call {@link #end}, even if this method throws.

@@ -1,11 +1,10 @@
 package io.braid.client.consumer;
 
-import io.braid.client.network.Failures;
+import io.braid.client.network.Futures;
 import io.netty.channel.EventLoop;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
@@ -25,23 +24,17 @@ final class CommitOrder {
 
     /** Queues an operation. The next one starts when its future completes, which must happen on the event loop. */
     <T> CompletableFuture<T> exclusively(Supplier<CompletableFuture<T>> operation) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        try {
-            eventLoop.execute(() -> {
-                waiting.add(() -> run(operation, result));
-                drain();
-            });
-        } catch (RejectedExecutionException e) {
-            result.completeExceptionally(new IllegalStateException("the consumer is closed", e));
-        }
-        return result;
+        return Futures.onLoop(eventLoop, "the consumer is closed", result -> {
+            waiting.add(() -> run(operation, result));
+            drain();
+        });
     }
 
     /** Queues an operation whose last request the group member keeps in order, so that the next one need not wait for it. */
     <T> CompletableFuture<T> pipelined(
             Supplier<CompletableFuture<Void>> preparation, Supplier<CompletableFuture<T>> last) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        exclusively(() -> preparation.get().thenRun(() -> forward(last.get(), result)))
+        exclusively(() -> preparation.get().thenRun(() -> Futures.forward(last.get(), result)))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
@@ -65,19 +58,9 @@ final class CommitOrder {
 
     private <T> void run(Supplier<CompletableFuture<T>> operation, CompletableFuture<T> result) {
         running = true;
-        forward(done().thenCompose(nothing -> operation.get()), result).whenComplete((value, failure) -> {
+        Futures.forward(done().thenCompose(nothing -> operation.get()), result).whenComplete((value, failure) -> {
             running = false;
             drain();
-        });
-    }
-
-    private static <T> CompletableFuture<T> forward(CompletableFuture<T> from, CompletableFuture<T> to) {
-        return from.whenComplete((value, failure) -> {
-            if (failure == null) {
-                to.complete(value);
-            } else {
-                to.completeExceptionally(Failures.cause(failure));
-            }
         });
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /** Commits positions and fetches committed offsets through the group member. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // dependent stages handle the failure
-final class Commits implements FetchLoop.CommittedSource {
+final class Commits {
     private static final Logger log = LoggerFactory.getLogger(Commits.class);
 
     final ScanCommits scanned;
@@ -177,8 +177,8 @@ final class Commits implements FetchLoop.CommittedSource {
         return order.pipelined(() -> member.committed(partitions));
     }
 
-    @Override
-    public void fetchCommitted(List<AssignedPartition> partitions) {
+    /** Looks up committed offsets, passes the results to the fetcher, and wakes the loop. Called on the event loop. */
+    void fetchCommitted(List<AssignedPartition> partitions) {
         Map<AssignedPartition, Integer> lookups = new HashMap<>();
         PartitionSet.Builder set = PartitionSet.builder();
         for (AssignedPartition partition : partitions) {
@@ -189,8 +189,7 @@ final class Commits implements FetchLoop.CommittedSource {
             long nowNs = System.nanoTime();
             shared.change(fetcher -> lookups.forEach((partition, lookup) -> {
                 if (failure != null) {
-                    fetcher.lookups()
-                            .onLookupFailed(partition, lookup, OffsetRequests.failure(Failures.cause(failure)), nowNs);
+                    fetcher.lookups().onLookupFailed(partition, lookup, Failures.ofRequest(failure), nowNs);
                     return;
                 }
                 OffsetAndMetadata at = offsets.get(partition.name);

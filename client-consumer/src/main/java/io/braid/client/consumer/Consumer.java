@@ -108,22 +108,20 @@ public final class Consumer<K, V> implements AutoCloseable {
     private final Interceptors<K, V> interceptors;
     private final Selection selection;
     private final PollDelivery<K, V> polling;
-    private final Waits waits;
+
     private final LogOffsets logs;
     private final KeyHistories<K, V> histories;
     private volatile PushDelivery<K, V> push; // null unless a handler is registered
 
     Consumer(ConsumerBuilder<K, V> builder) {
-        keys = builder.keyDeserializer();
-        values = builder.valueDeserializer();
-        interceptors = new Interceptors<>(builder.interceptors());
+        keys = builder.keyDeserializer;
+        values = builder.valueDeserializer;
+        interceptors = new Interceptors<>(builder.interceptors);
         parts = new ConsumerParts(builder, interceptors::onCommit);
         selection = new Selection(parts);
-        polling = new PollDelivery<>(
-                parts, new Puller<>(parts.shared, parts.config, keys, values, parts::wakeLoop), interceptors);
-        waits = new Waits(parts);
-        logs = new LogOffsets(parts, waits);
-        histories = new KeyHistories<>(parts, waits, keys, values);
+        polling = new PollDelivery<>(parts, keys, values, interceptors);
+        logs = new LogOffsets(parts);
+        histories = new KeyHistories<>(parts, keys, values);
     }
 
     /**
@@ -316,7 +314,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      */
     public long position(TopicPartition partition) {
         parts.checkMayWait();
-        return waits.position(partition);
+        return parts.waits.position(partition);
     }
 
     /**
@@ -389,17 +387,17 @@ public final class Consumer<K, V> implements AutoCloseable {
     public void commit() {
         parts.checkMayWait();
         boolean seeking = parts.shared.get(fetcher -> fetcher.positions().isSeeking());
-        waits.await(commitAsync());
+        parts.waits.await(commitAsync());
         if (seeking) {
-            waits.seeks();
-            waits.await(commitAsync());
+            parts.waits.seeks();
+            parts.waits.await(commitAsync());
         }
     }
 
     /** Like {@link #commit()}, but commits the given offsets, each of which should be the next offset to read. */
     public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         parts.checkMayWait();
-        waits.await(commitAsync(offsets));
+        parts.waits.await(commitAsync(offsets));
     }
 
     /**
@@ -463,7 +461,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     public Map<TopicPartition, OffsetAndMetadata> committed(Collection<TopicPartition> partitions) {
         parts.checkMayWait();
         parts.checkGroup();
-        return waits.await(parts.commits.committed(PartitionSet.of(partitions)));
+        return parts.waits.await(parts.commits.committed(PartitionSet.of(partitions)));
     }
 
     // ---- reads by key
@@ -516,7 +514,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      */
     public int partitionCount(String topic) {
         parts.checkMayWait();
-        return waits.await(parts.cluster.use(topic)).partitionCount();
+        return parts.waits.await(parts.cluster.use(topic)).partitionCount();
     }
 
     /**
@@ -586,7 +584,6 @@ public final class Consumer<K, V> implements AutoCloseable {
         try {
             return closing.finish(System.nanoTime() + SharedFetcher.nanos(limit));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             throw new InterruptException(e);
         } finally {
             closing.end();

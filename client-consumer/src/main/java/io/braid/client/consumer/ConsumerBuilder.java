@@ -14,11 +14,13 @@ import org.apache.kafka.common.IsolationLevel;
 
 /** Builds a consumer. See {@link ConsumerConfig} for the meaning of each setting. Not thread-safe. */
 public final class ConsumerBuilder<K, V> {
+    // The consumer reads these settings directly, because ConsumerConfig omits them.
+    final Deserializer<K> keyDeserializer;
+    final Deserializer<V> valueDeserializer;
+    final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
+    MeterRegistry registry = new CompositeMeterRegistry(); // an empty composite registry records nothing
+
     private final ClientConfig.Builder client;
-    private final Deserializer<K> keyDeserializer;
-    private final Deserializer<V> valueDeserializer;
-    private final List<ConsumerInterceptor<K, V>> interceptors = new ArrayList<>();
-    private MeterRegistry registry = new CompositeMeterRegistry(); // an empty composite registry records nothing
     private Optional<GroupConfig.Builder> group = Optional.empty();
     private int fetchMinBytes = 1;
     private Duration fetchMaxWait = Duration.ofMillis(500);
@@ -186,22 +188,6 @@ public final class ConsumerBuilder<K, V> {
                 autoCommit,
                 autoCommitInterval,
                 apiTimeout);
-    }
-
-    Deserializer<K> keyDeserializer() {
-        return keyDeserializer;
-    }
-
-    Deserializer<V> valueDeserializer() {
-        return valueDeserializer;
-    }
-
-    List<ConsumerInterceptor<K, V>> interceptors() {
-        return interceptors;
-    }
-
-    MeterRegistry registry() {
-        return registry;
     }
 
     /** Returns the current group settings, if any, validated as in {@link #build}. */

@@ -62,19 +62,29 @@ final class ConsumerMetrics {
                 .register(registry));
     }
 
-    void gauges(
-            Supplier<Number> bufferedBytes,
-            Supplier<Number> retainedBytes,
-            Supplier<Number> partitions,
-            Supplier<Number> lag) {
-        gauge("buffer.used", "Bytes of fetched batches that have not been read", "bytes", bufferedBytes);
-        gauge("buffer.held", "Memory held by fetch responses until they have been read", "bytes", retainedBytes);
-        gauge("partitions", "Partitions assigned", null, partitions);
-        gauge("lag.max", "Maximum lag of any assigned partition, in records", null, lag);
-    }
-
-    void trackedPartitions(Supplier<Number> count) {
-        gauge("partitions.tracked", "Partition positions held in memory", null, count);
+    void gauges(SharedFetcher shared) {
+        gauge(
+                "buffer.used",
+                "Bytes of fetched batches that have not been read",
+                "bytes",
+                () -> shared.get(Fetcher::bufferedBytes));
+        gauge(
+                "buffer.held",
+                "Memory held by fetch responses until they have been read",
+                "bytes",
+                () -> shared.get(Fetcher::retainedBytes));
+        gauge("partitions", "Partitions assigned", null, () -> shared.get(Fetcher::assignment)
+                .size());
+        gauge(
+                "lag.max",
+                "Maximum lag of any assigned partition, in records",
+                null,
+                () -> shared.get(fetcher -> fetcher.positions().maxLag()));
+        gauge(
+                "partitions.tracked",
+                "Partition positions held in memory",
+                null,
+                () -> shared.get(Fetcher::trackedPartitions));
     }
 
     private void gauge(String name, String description, String unit, Supplier<Number> value) {

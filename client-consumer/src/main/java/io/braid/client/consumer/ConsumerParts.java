@@ -23,6 +23,7 @@ final class ConsumerParts {
     final FetchLoop loop;
     final TopicsInUse topics;
     final PatternLoop patterns;
+    final Waits waits = new Waits(this);
     final PatternListener listener = new PatternListener(this);
     private final LostPermissions permissions = new LostPermissions(this);
     final AutoCommit autoCommit;
@@ -33,7 +34,7 @@ final class ConsumerParts {
     /** @param onCommitted notified of committed offsets, on the event loop */
     ConsumerParts(ConsumerBuilder<?, ?> builder, Consumer<Map<TopicPartition, OffsetAndMetadata>> onCommitted) {
         config = builder.config();
-        metrics = new ConsumerMetrics(builder.registry(), config.client().clientId());
+        metrics = new ConsumerMetrics(builder.registry, config.client().clientId());
         Optional<GroupConfig> group = builder.group();
         shared = new SharedFetcher(
                 new Fetcher(config.fetchSettings(group.isPresent()), builder.effectiveScanThreshold()));
@@ -41,8 +42,8 @@ final class ConsumerParts {
         cluster = ClusterClient.open(config.client());
         commits = new Commits(this, onCommitted);
         patterns = new PatternLoop(this);
-        loop = new FetchLoop(cluster, shared, config, metrics, commits, new ScanLoop(this));
-        topics = new TopicsInUse(cluster, shared, loop::renewRouting);
+        loop = new FetchLoop(this);
+        topics = new TopicsInUse(this);
         autoCommit = new AutoCommit(commits, config.autoCommitInterval(), config.autoCommit() && group.isPresent());
         shared.change(fetcher -> {
             fetcher.ids().commitsManually = () -> group.isPresent() && !autoCommit.enabled();
@@ -63,12 +64,7 @@ final class ConsumerParts {
         member = group.map(of -> new GroupMember(cluster, of, rebalances));
         member.ifPresent(commits::member);
         member.ifPresent(of -> of.acceptSlots(builder.effectiveScanThreshold()));
-        metrics.gauges(
-                () -> shared.get(Fetcher::bufferedBytes),
-                () -> shared.get(Fetcher::retainedBytes),
-                () -> shared.get(Fetcher::assignment).size(),
-                () -> shared.get(fetcher -> fetcher.positions().maxLag()));
-        metrics.trackedPartitions(() -> shared.get(Fetcher::trackedPartitions));
+        metrics.gauges(shared);
         cluster.addListener(loop);
     }
 

@@ -3,6 +3,7 @@ package io.braid.client.consumer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.utils.Utils;
 
 /** Converts bytes to keys or values. Implementations must be thread-safe if records are handled in parallel. */
 @FunctionalInterface
@@ -18,11 +19,11 @@ public interface Deserializer<T> {
 
     /** Returns a deserializer that decodes UTF-8 strings. */
     static Deserializer<String> string() {
-        return (topic, data) -> new String(Bytes.copy(data), StandardCharsets.UTF_8);
+        return (topic, data) -> new String(Utils.toArray(data), StandardCharsets.UTF_8);
     }
 
     static Deserializer<byte[]> bytes() {
-        return (topic, data) -> Bytes.copy(data);
+        return (topic, data) -> Utils.toArray(data);
     }
 
     /** Returns a deserializer that ignores the bytes and always returns null. */
@@ -35,6 +36,6 @@ public interface Deserializer<T> {
      * {@code kafkaDeserializer::deserialize}.
      */
     static <T> Deserializer<T> ofBytes(BiFunction<String, byte[], T> function) {
-        return (topic, data) -> function.apply(topic, Bytes.copy(data));
+        return (topic, data) -> function.apply(topic, Utils.toArray(data));
     }
 }

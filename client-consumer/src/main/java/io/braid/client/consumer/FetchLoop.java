@@ -14,10 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -42,34 +40,19 @@ final class FetchLoop implements ClusterClient.Listener {
     private final SharedFetcher shared;
     private final ConsumerConfig config;
     private final ConsumerMetrics metrics;
-    private final CommittedSource committed;
+    private final Commits commits;
     private final ScanLoop scans;
     private final Alarm alarm;
     private final AtomicBoolean routingChanged = new AtomicBoolean();
     private boolean closed;
 
-    /** Fetches committed offsets. Called on the event loop. */
-    interface CommittedSource {
-        /**
-         * Looks up the partitions' committed offsets, passes each result to {@link LookupResponseHandler#onCommitted}
-         * or {@link LookupResponseHandler#onLookupFailed}, and wakes the loop.
-         */
-        void fetchCommitted(List<AssignedPartition> partitions);
-    }
-
-    FetchLoop(
-            ClusterClient cluster,
-            SharedFetcher shared,
-            ConsumerConfig config,
-            ConsumerMetrics metrics,
-            CommittedSource committed,
-            ScanLoop scans) {
-        this.cluster = cluster;
-        this.shared = shared;
-        this.config = config;
-        this.metrics = metrics;
-        this.committed = committed;
-        this.scans = scans;
+    FetchLoop(ConsumerParts parts) {
+        this.cluster = parts.cluster;
+        this.shared = parts.shared;
+        this.config = parts.config;
+        this.metrics = parts.metrics;
+        this.commits = parts.commits;
+        this.scans = new ScanLoop(parts);
         this.alarm = new Alarm(cluster.eventLoop(), this::poll);
     }
 
@@ -166,10 +149,7 @@ final class FetchLoop implements ClusterClient.Listener {
             shared.change(fetcher -> fetcher.sessions().onUnusable(call, nowNs));
         }
         shared.signal();
-        OptionalLong version = MetadataVersionTag.of(response);
-        if (version.isPresent()) {
-            cluster.seen(from, version.getAsLong());
-        }
+        cluster.seen(from, MetadataVersionTag.of(response).orElse(0));
         poll();
     }
 
@@ -217,22 +197,9 @@ final class FetchLoop implements ClusterClient.Listener {
         List<AssignedPartition> needCommitted =
                 shared.get(fetcher -> fetcher.positions().takeUnsettled(Stage.NEEDS_COMMITTED));
         if (!needCommitted.isEmpty()) {
-            committed.fetchCommitted(needCommitted);
+            commits.fetchCommitted(needCommitted);
         }
-        long wallMs = System.currentTimeMillis();
-        long first = sendLookups(
-                Stage.NEEDS_OFFSET,
-                partition -> timestamp(partition.reset, wallMs),
-                (link, queries) -> OffsetRequests.offsets(
-                        link, queries, config.isolation(), config.client().requestTimeout()),
-                nowNs);
-        long second = sendLookups(
-                Stage.NEEDS_VALIDATION,
-                partition -> partition.fetchEpoch,
-                (link, queries) ->
-                        OffsetRequests.epochEnds(link, queries, config.client().requestTimeout()),
-                nowNs);
-        return Math.min(first, second);
+        return Math.min(sendLookups(Stage.NEEDS_OFFSET, nowNs), sendLookups(Stage.NEEDS_VALIDATION, nowNs));
     }
 
     private static long timestamp(OffsetReset reset, long wallMs) {
@@ -246,21 +213,17 @@ final class FetchLoop implements ClusterClient.Listener {
     /** A partition and the serial number of its lookup. */
     private record PendingLookup(AssignedPartition partition, int lookup) {}
 
-    private interface LookupSender
-            extends BiFunction<
-                    BrokerLink,
-                    Map<TopicPartition, Query>,
-                    java.util.concurrent.CompletableFuture<Map<TopicPartition, Result>>> {}
-
-    private long sendLookups(
-            Stage stage, ToLongFunction<AssignedPartition> description, LookupSender sender, long nowNs) {
+    private long sendLookups(Stage stage, long nowNs) {
+        boolean validates = stage == Stage.NEEDS_VALIDATION;
+        long wallMs = System.currentTimeMillis();
         Map<Integer, Map<TopicPartition, Query>> byLeader = new HashMap<>();
         Map<TopicPartition, PendingLookup> pending = new HashMap<>();
         shared.change(fetcher -> {
             for (AssignedPartition partition : fetcher.positions().takeUnsettled(stage)) {
                 pending.put(partition.name, new PendingLookup(partition, partition.lookups));
+                long wanted = validates ? partition.fetchEpoch : timestamp(partition.reset, wallMs);
                 byLeader.computeIfAbsent(partition.leader, id -> new HashMap<>())
-                        .put(partition.name, new Query(partition.leaderEpoch, description.applyAsLong(partition)));
+                        .put(partition.name, new Query(partition.leaderEpoch, wanted));
             }
         });
         byLeader.forEach((leader, queries) -> {
@@ -275,7 +238,10 @@ final class FetchLoop implements ClusterClient.Listener {
                 }));
                 return;
             }
-            sender.apply(link.get(), queries).whenComplete((responses, never) -> {
+            CompletableFuture<Map<TopicPartition, Result>> sent = validates
+                    ? OffsetRequests.epochEnds(link.get(), queries)
+                    : OffsetRequests.offsets(link.get(), queries, config.isolation());
+            sent.thenAccept(responses -> {
                 responses.forEach((at, response) -> onLookupResult(stage, pending.get(at), response));
                 shared.signal();
                 wake();
@@ -351,14 +317,7 @@ final class FetchLoop implements ClusterClient.Listener {
             for (FetchSession session : fetcher.sessions().all()) {
                 Optional<BrokerLink> link = cluster.link(session.broker, nowNs).filter(BrokerLink::ready);
                 if (link.isPresent() && session.last().isPresent()) {
-                    FetchRequestData last = session.last().get();
-                    short version = link.get().versions().version(ApiKeys.FETCH, FETCH_VERSIONS);
-                    link.get()
-                            .send(
-                                    ApiKeys.FETCH.id,
-                                    version,
-                                    last,
-                                    config.client().requestTimeout());
+                    link.get().requestUpTo(FETCH_VERSIONS, session.last().get(), FetchResponseData.class);
                 }
             }
             fetcher.close(nowNs);

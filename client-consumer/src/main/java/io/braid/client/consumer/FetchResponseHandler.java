@@ -15,37 +15,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * Handles fetch responses: buffers their records, and reacts to top-level and partition errors. Guarded by the
  * {@link Fetcher}'s lock.
  */
-final class FetchResponseHandler {
-    private final FetchSettings settings;
-    private final AssignedTopics assigned;
-    private final ReceivedChunks received;
-    private final FetchSessions sessions;
-    private final Positions positions;
-    private final Delays delays;
-    private final ReadFailures failures;
-    private long touched;
-
-    FetchResponseHandler(
-            FetchSettings settings,
-            AssignedTopics assigned,
-            ReceivedChunks received,
-            FetchSessions sessions,
-            Positions positions,
-            Delays delays,
-            ReadFailures failures) {
-        this.settings = settings;
-        this.assigned = assigned;
-        this.received = received;
-        this.sessions = sessions;
-        this.positions = positions;
-        this.delays = delays;
-        this.failures = failures;
-    }
-
-    /** Returns the total number of partition responses processed. */
-    long touched() {
-        return touched;
-    }
+record FetchResponseHandler(
+        FetchSettings settings,
+        AssignedTopics assigned,
+        ReceivedChunks received,
+        FetchSessions sessions,
+        Positions positions,
+        Delays delays,
+        ReadFailures failures) {
 
     /** See {@link Fetcher#onResponse}. */
     boolean onResponse(FetchSession.Call call, FetchResponseData response, Frame frame, long nowNs) {
@@ -76,7 +53,7 @@ final class FetchResponseHandler {
                 if (partition != null
                         && partition.session == call.session()
                         && partition.joinedSerial <= call.serial()) {
-                    touched++;
+                    sessions.touched++;
                     stale |= onData(partition, data, frame, nowNs);
                 }
             }

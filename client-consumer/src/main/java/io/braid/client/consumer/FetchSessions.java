@@ -17,11 +17,14 @@ final class FetchSessions {
     private static final long DETACHING_NS = 2_000_000_000;
     private static final int DETACHING_WAIT_MS = 20;
 
+    /** The total number of partitions visited to build requests and process responses. */
+    long touched;
+
     private final FetchSettings settings;
     private final ReceivedChunks received;
     private final Map<Integer, FetchSession> byBroker = new TreeMap<>();
     private long serial; // of the most recent request
-    private long named;
+
     private OptionalLong detachedNs = OptionalLong.empty(); // when a scanned partition last joined a session
 
     FetchSessions(FetchSettings settings, ReceivedChunks received) {
@@ -125,7 +128,7 @@ final class FetchSessions {
         int brokers =
                 (int) byBroker.values().stream().filter(one -> !one.isEmpty()).count();
         call.request().setMaxBytes(received.responseBytes(brokers));
-        named += call.named();
+        touched += call.named();
         return call;
     }
 
@@ -138,11 +141,6 @@ final class FetchSessions {
     int maxWaitMs(int configuredMs, long nowNs) {
         boolean detaching = detachedNs.isPresent() && nowNs - detachedNs.getAsLong() < DETACHING_NS;
         return detaching ? Math.min(configuredMs, DETACHING_WAIT_MS) : configuredMs;
-    }
-
-    /** Returns the total number of partitions listed in requests. */
-    long named() {
-        return named;
     }
 
     /**

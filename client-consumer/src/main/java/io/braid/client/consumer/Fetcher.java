@@ -461,7 +461,7 @@ final class Fetcher {
 
     /** Returns the total number of partitions visited to build requests and process responses. */
     long touched() {
-        return sessions.named() + responses.touched();
+        return sessions.touched;
     }
 
     /** Returns the number of rows and progress entries. */

@@ -18,18 +18,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.record.TimestampType;
 
 /** The consumer's reads by key, which block and deserialize on the calling thread. Thread-safe. */
-final class KeyHistories<K, V> {
-    private final ConsumerParts parts;
-    private final Waits waits;
-    private final Deserializer<K> keys;
-    private final Deserializer<V> values;
-
-    KeyHistories(ConsumerParts parts, Waits waits, Deserializer<K> keys, Deserializer<V> values) {
-        this.parts = parts;
-        this.waits = waits;
-        this.keys = keys;
-        this.values = values;
-    }
+record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserializer<V> values) {
 
     KeyHistory<K, V> history(String topic, byte[] key, HistoryOptions options) {
         return typed(topic, key, read(options.query(topic, key)).page());
@@ -81,7 +70,7 @@ final class KeyHistories<K, V> {
         Duration timeout = parts.config.apiTimeout().multipliedBy(9).dividedBy(10);
         CompletableFuture<KeyResult> read = KeyReads.read(parts.cluster, query, timeout);
         try {
-            return waits.await(read);
+            return parts.waits.await(read);
         } finally {
             read.cancel(false);
         }

@@ -9,14 +9,7 @@ import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
 
 /** Looks up start offsets, end offsets and offsets by timestamp for the application. Blocks like {@link Waits}. */
-final class LogOffsets {
-    private final ConsumerParts parts;
-    private final Waits waits;
-
-    LogOffsets(ConsumerParts parts, Waits waits) {
-        this.parts = parts;
-        this.waits = waits;
-    }
+record LogOffsets(ConsumerParts parts) {
 
     /** @param which {@link OffsetRequests#EARLIEST} or {@link OffsetRequests#LATEST} */
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions, long which) {
@@ -48,7 +41,7 @@ final class LogOffsets {
 
     private Map<TopicPartition, Result> search(Map<TopicPartition, Long> queries) {
         parts.checkMayWait();
-        return waits.await(OffsetSearch.start(
+        return parts.waits.await(OffsetSearch.start(
                 parts.cluster,
                 parts.config.isolation(),
                 queries,

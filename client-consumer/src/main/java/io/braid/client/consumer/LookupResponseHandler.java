@@ -11,28 +11,13 @@ import org.apache.kafka.common.errors.RetriableException;
  * {@link AssignedPartition#lookups} when {@link Positions#takeUnsettled} returned the partition, and ignores obsolete
  * results. Guarded by the {@link Fetcher}'s lock.
  */
-final class LookupResponseHandler {
-    private final FetchSettings settings;
-    private final Positions positions;
-    private final ReceivedChunks received;
-    private final FetchSessions sessions;
-    private final Delays delays;
-    private final ReadFailures failures;
-
-    LookupResponseHandler(
-            FetchSettings settings,
-            Positions positions,
-            ReceivedChunks received,
-            FetchSessions sessions,
-            Delays delays,
-            ReadFailures failures) {
-        this.settings = settings;
-        this.positions = positions;
-        this.received = received;
-        this.sessions = sessions;
-        this.delays = delays;
-        this.failures = failures;
-    }
+record LookupResponseHandler(
+        FetchSettings settings,
+        Positions positions,
+        ReceivedChunks received,
+        FetchSessions sessions,
+        Delays delays,
+        ReadFailures failures) {
 
     private static boolean awaits(AssignedPartition partition, int lookup) {
         return partition.lookupInFlight && partition.lookups == lookup;

@@ -8,7 +8,6 @@ import io.braid.protocol.scan.PatternSlots;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
@@ -94,9 +93,7 @@ final class LostPermissions {
 
     private void later(Runnable task) {
         if (!parts.closed()) {
-            parts.cluster
-                    .eventLoop()
-                    .schedule(task, parts.config.client().retryBackoffMax().toNanos(), TimeUnit.NANOSECONDS);
+            parts.cluster.schedule(parts.config.client().retryBackoffMax().toNanos(), task);
         }
     }
 }

@@ -3,16 +3,14 @@ package io.braid.client.consumer;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.protocol.fetch.OffsetLookups;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
@@ -59,13 +57,13 @@ final class OffsetRequests {
 
     /** Looks up offsets. The future always completes normally, with a result for each query. */
     static CompletableFuture<Map<TopicPartition, Result>> offsets(
-            BrokerLink link, Map<TopicPartition, Query> queries, IsolationLevel isolation, Duration timeout) {
+            BrokerLink link, Map<TopicPartition, Query> queries, IsolationLevel isolation) {
         ListOffsetsRequestData request = OffsetLookups.request(queries.keySet(), (at, data) -> {
             Query query = queries.get(at);
             data.setCurrentLeaderEpoch(query.leaderEpoch()).setTimestamp(query.timestamp());
         });
         request.setIsolationLevel(isolation.id());
-        return send(link, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSIONS, request, timeout, queries, response -> {
+        return send(link, LIST_OFFSETS_VERSIONS, request, queries.keySet(), response -> {
             Map<TopicPartition, Result> found = new HashMap<>();
             OffsetLookups.results((ListOffsetsResponseData) response)
                     .forEach((at, p) ->
@@ -79,7 +77,7 @@ final class OffsetRequests {
      * result indicates no truncation.
      */
     static CompletableFuture<Map<TopicPartition, Result>> epochEnds(
-            BrokerLink link, Map<TopicPartition, Query> queries, Duration timeout) {
+            BrokerLink link, Map<TopicPartition, Query> queries) {
         if (!link.versions().speaks(ApiKeys.OFFSET_FOR_LEADER_EPOCH.id)
                 || link.versions().version(ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS)
                         < FIRST_EPOCH_VERSION_FOR_CONSUMERS) {
@@ -100,7 +98,7 @@ final class OffsetRequests {
                             .setCurrentLeaderEpoch(query.leaderEpoch())
                             .setLeaderEpoch((int) query.timestamp()));
         });
-        return send(link, ApiKeys.OFFSET_FOR_LEADER_EPOCH, EPOCH_VERSIONS, request, timeout, queries, response -> {
+        return send(link, EPOCH_VERSIONS, request, queries.keySet(), response -> {
             Map<TopicPartition, Result> found = new HashMap<>();
             ((OffsetForLeaderEpochResponseData) response).topics().forEach(topic -> topic.partitions()
                     .forEach(p -> found.put(
@@ -117,42 +115,23 @@ final class OffsetRequests {
                 : Result.failed(error.exception());
     }
 
-    private interface Reading {
-        Map<TopicPartition, Result> read(ApiMessage response);
-    }
-
+    /** Sends a request, and adds a failure for each query that it leaves without a result. */
     private static CompletableFuture<Map<TopicPartition, Result>> send(
             BrokerLink link,
-            ApiKeys key,
-            int versions,
+            int highestVersion,
             ApiMessage request,
-            Duration timeout,
-            Map<TopicPartition, Query> queries,
-            Reading reading) {
-        CompletableFuture<ApiMessage> sent;
-        try {
-            sent = link.send(key.id, link.versions().version(key, versions), request, timeout);
-        } catch (RuntimeException e) {
-            sent = CompletableFuture.failedFuture(e);
-        }
-        return sent.handle((response, thrown) -> {
-            Map<TopicPartition, Result> responses = new HashMap<>(thrown == null ? reading.read(response) : Map.of());
-            RuntimeException failure = thrown == null
-                    ? new ApiException("the broker's response omits a partition")
-                    : failure(Failures.cause(thrown));
-            queries.keySet().forEach(at -> responses.putIfAbsent(at, Result.failed(failure)));
-            responses.keySet().retainAll(queries.keySet());
-            return responses;
-        });
-    }
-
-    static RuntimeException failure(Throwable cause) {
-        if (cause instanceof java.util.concurrent.TimeoutException) {
-            return new TimeoutException(cause.getMessage(), cause);
-        }
-        if (cause instanceof IOException) {
-            return new DisconnectException(cause.getMessage(), cause);
-        }
-        return cause instanceof RuntimeException known ? known : new ApiException(cause);
+            Set<TopicPartition> queried,
+            Function<ApiMessage, Map<TopicPartition, Result>> read) {
+        return CompletableFuture.completedFuture(link)
+                .thenCompose(to -> to.requestUpTo(highestVersion, request, ApiMessage.class))
+                .handle((response, thrown) -> {
+                    Map<TopicPartition, Result> results = thrown == null ? read.apply(response) : new HashMap<>();
+                    RuntimeException failure = thrown == null
+                            ? new ApiException("the broker's response omits a partition")
+                            : Failures.ofRequest(thrown);
+                    queried.forEach(at -> results.putIfAbsent(at, Result.failed(failure)));
+                    results.keySet().retainAll(queried);
+                    return results;
+                });
     }
 }

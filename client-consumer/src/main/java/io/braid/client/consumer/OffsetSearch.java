@@ -9,14 +9,13 @@ import io.braid.client.network.Failures;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -47,8 +46,7 @@ final class OffsetSearch {
         this.isolation = isolation;
         this.deadlineNs = deadlineNs;
         this.left = new HashMap<>(queries);
-        this.backoff = new Backoff(
-                cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), new Random()::nextDouble);
+        this.backoff = cluster.newBackoff();
     }
 
     /** Starts a search from any thread. The future fails with a TimeoutException or a non-retriable broker error. */
@@ -65,8 +63,7 @@ final class OffsetSearch {
                 .distinct()
                 .map(cluster::use)
                 .toArray(CompletableFuture[]::new);
-        ScheduledFuture<?> timer =
-                cluster.eventLoop().schedule(this::timeOut, deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        Future<?> timer = cluster.schedule(deadlineNs - System.nanoTime(), this::timeOut);
         result.whenComplete((responses, failure) -> timer.cancel(false));
         CompletableFuture.allOf(topics).whenComplete((known, failure) -> {
             if (failure != null) {
@@ -98,20 +95,15 @@ final class OffsetSearch {
                         .put(at, new Query(table.leaderEpoch(route, at.partition()), timestamp));
             }
         });
-        AtomicInteger open = new AtomicInteger(1);
+        List<CompletableFuture<Void>> sent = new ArrayList<>();
         byLeader.forEach((leader, queries) -> {
             Optional<BrokerLink> link = cluster.link(leader, nowNs).filter(BrokerLink::ready);
             if (link.isPresent()) {
-                open.incrementAndGet();
-                OffsetRequests.offsets(
-                                link.get(), queries, isolation, cluster.config().requestTimeout())
-                        .whenComplete((responses, never) -> {
-                            responses.forEach(this::onResult);
-                            settle(open);
-                        });
+                sent.add(OffsetRequests.offsets(link.get(), queries, isolation)
+                        .thenAccept(results -> results.forEach(this::onResult)));
             }
         });
-        settle(open);
+        CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new)).thenRun(this::settle);
     }
 
     private void onResult(TopicPartition at, Result response) {
@@ -129,15 +121,12 @@ final class OffsetSearch {
         }
     }
 
-    private void settle(AtomicInteger open) {
-        if (open.decrementAndGet() > 0) {
-            return;
-        }
+    private void settle() {
         if (left.isEmpty()) {
             result.complete(found);
         } else if (!result.isDone()) {
             cluster.refresh();
-            cluster.eventLoop().schedule(this::sendRequests, backoff.nextNs(), TimeUnit.NANOSECONDS);
+            cluster.schedule(backoff.nextNs(), this::sendRequests);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.braid.client.consumer;
 
-import io.braid.protocol.range.Ranges;
 import io.braid.protocol.scan.NamedPartition;
 import io.braid.protocol.scan.RangeSet;
 import java.util.Arrays;
@@ -12,8 +11,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -35,8 +36,8 @@ public final class PartitionSet {
     private static final Uuid LEAST_ID = new Uuid(Long.MIN_VALUE, Long.MIN_VALUE);
     private static final Uuid GREATEST_ID = new Uuid(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    // Pairs of from and to (exclusive); ascending, non-empty and non-adjacent.
-    private final NavigableMap<Topic, int[]> ranges;
+    // No value is empty.
+    private final NavigableMap<Topic, RangeSet> ranges;
     private final int size;
 
     private final Lazy lazy; // null unless it replaces the other fields
@@ -81,18 +82,15 @@ public final class PartitionSet {
         void visit(Topic topic, int from, int to);
     }
 
-    private PartitionSet(NavigableMap<Topic, int[]> ranges) {
+    private PartitionSet(NavigableMap<Topic, RangeSet> ranges) {
         this(ranges, null);
     }
 
-    private PartitionSet(NavigableMap<Topic, int[]> ranges, Lazy lazy) {
+    private PartitionSet(NavigableMap<Topic, RangeSet> ranges, Lazy lazy) {
         this.lazy = lazy;
         this.ranges = ranges;
-        long count = 0;
-        for (int[] bounds : ranges.values()) {
-            count += Ranges.count(bounds);
-        }
-        this.size = Math.toIntExact(count);
+        this.size = Math.toIntExact(
+                ranges.values().stream().mapToLong(RangeSet::size).sum());
     }
 
     /** Returns a set of the given partitions, without topic ids. */
@@ -128,7 +126,7 @@ public final class PartitionSet {
         return builder.build();
     }
 
-    private NavigableMap<Topic, int[]> ranges() {
+    private NavigableMap<Topic, RangeSet> ranges() {
         return lazy == null ? ranges : lazy.get().ranges;
     }
 
@@ -158,12 +156,11 @@ public final class PartitionSet {
 
     /** Returns a topic's partitions in ascending order. The stream is empty if the topic is not in this set. */
     public IntStream partitions(Topic topic) {
-        int[] bounds = ranges().getOrDefault(topic, Ranges.NONE);
-        return IntStream.range(0, bounds.length / 2).flatMap(i -> IntStream.range(bounds[2 * i], bounds[2 * i + 1]));
+        return rangesOf(topic).stream();
     }
 
     public boolean contains(Topic topic, int partition) {
-        return Ranges.contains(ranges().getOrDefault(topic, Ranges.NONE), partition);
+        return rangesOf(topic).contains(partition);
     }
 
     /** Returns whether this set contains the partition of a topic with this name, regardless of the topic id. */
@@ -171,37 +168,34 @@ public final class PartitionSet {
         for (var entry = ranges().ceilingEntry(new Topic(topic, LEAST_ID));
                 entry != null && entry.getKey().name().equals(topic);
                 entry = ranges().higherEntry(entry.getKey())) {
-            if (Ranges.contains(entry.getValue(), partition)) {
+            if (entry.getValue().contains(partition)) {
                 return true;
             }
         }
         return false;
     }
 
-    private Collection<int[]> named(String topic) {
-        return ranges().subMap(new Topic(topic, LEAST_ID), true, new Topic(topic, GREATEST_ID), true)
-                .values();
+    private RangeSet rangesOf(Topic topic) {
+        return ranges().getOrDefault(topic, RangeSet.EMPTY);
     }
 
     /** Returns the partitions of the topics with this name, regardless of the topic id. */
     RangeSet rangesOf(String topic) {
-        return named(topic).stream()
-                .map(RangeSet::ofBounds)
-                .reduce(RangeSet::union)
-                .orElse(RangeSet.EMPTY);
+        return ranges().subMap(new Topic(topic, LEAST_ID), true, new Topic(topic, GREATEST_ID), true).values().stream()
+                .reduce(RangeSet.EMPTY, RangeSet::union);
     }
 
     static PartitionSet ofRanges(String topic, RangeSet partitions) {
         return partitions.isEmpty()
                 ? EMPTY
-                : new PartitionSet(new TreeMap<>(Map.of(new Topic(topic, Uuid.ZERO_UUID), partitions.bounds())));
+                : new PartitionSet(new TreeMap<>(Map.of(new Topic(topic, Uuid.ZERO_UUID), partitions)));
     }
 
     /** Visits all ranges, ordered by topic and then by partition. */
     public void forEachRange(RangeVisitor visitor) {
-        ranges().forEach((topic, bounds) -> {
-            for (int i = 0; i < bounds.length; i += 2) {
-                visitor.visit(topic, bounds[i], bounds[i + 1]);
+        ranges().forEach((topic, set) -> {
+            for (int i = 0; i < set.rangeCount(); i++) {
+                visitor.visit(topic, set.first(i), set.end(i));
             }
         });
     }
@@ -218,27 +212,26 @@ public final class PartitionSet {
     }
 
     public PartitionSet union(PartitionSet other) {
-        return combine(other, Ranges.Rule.UNION);
+        return combine(other, RangeSet::union);
     }
 
     /** Returns the partitions that are in this set but not in the other. */
     public PartitionSet minus(PartitionSet other) {
-        return combine(other, Ranges.Rule.MINUS);
+        return combine(other, RangeSet::minus);
     }
 
     public PartitionSet intersect(PartitionSet other) {
-        return combine(other, Ranges.Rule.INTERSECT);
+        return combine(other, RangeSet::intersect);
     }
 
-    private PartitionSet combine(PartitionSet other, Ranges.Rule rule) {
-        TreeMap<Topic, int[]> result = new TreeMap<>();
+    private PartitionSet combine(PartitionSet other, BinaryOperator<RangeSet> operation) {
+        TreeMap<Topic, RangeSet> result = new TreeMap<>();
         Set<Topic> all = new LinkedHashSet<>(ranges().keySet());
         all.addAll(other.ranges().keySet());
         for (Topic topic : all) {
-            int[] bounds = Ranges.combine(
-                    ranges().getOrDefault(topic, Ranges.NONE), other.ranges().getOrDefault(topic, Ranges.NONE), rule);
-            if (bounds.length > 0) {
-                result.put(topic, bounds);
+            RangeSet combined = operation.apply(rangesOf(topic), other.rangesOf(topic));
+            if (!combined.isEmpty()) {
+                result.put(topic, combined);
             }
         }
         return new PartitionSet(result);
@@ -253,22 +246,12 @@ public final class PartitionSet {
 
     @Override
     public boolean equals(Object other) {
-        if (!(other instanceof PartitionSet set) || set.size() != size()) {
-            return false;
-        }
-        return ranges().keySet().equals(set.ranges().keySet())
-                && ranges().entrySet().stream()
-                        .allMatch(entry ->
-                                Arrays.equals(entry.getValue(), set.ranges().get(entry.getKey())));
+        return other instanceof PartitionSet set && ranges().equals(set.ranges());
     }
 
     @Override
     public int hashCode() {
-        int hash = 0;
-        for (Map.Entry<Topic, int[]> entry : ranges().entrySet()) {
-            hash = 31 * hash + entry.getKey().hashCode() * 31 + Arrays.hashCode(entry.getValue());
-        }
-        return hash;
+        return ranges().hashCode();
     }
 
     /** Returns a string such as {@code orders[0-2 5] payments[0]}, in which ranges are inclusive. */
@@ -277,9 +260,8 @@ public final class PartitionSet {
         if (lazy != null) {
             return lazy.description;
         }
-        StringBuilder text = new StringBuilder();
-        ranges().forEach((topic, bounds) ->
-                text.append(text.length() == 0 ? "" : " ").append(topic.name()).append(Ranges.toString(bounds)));
+        StringJoiner text = new StringJoiner(" ");
+        ranges.forEach((topic, set) -> text.add(topic.name() + set));
         return text.toString();
     }
 
@@ -315,8 +297,8 @@ public final class PartitionSet {
         }
 
         public PartitionSet build() {
-            TreeMap<Topic, int[]> ranges = new TreeMap<>();
-            lists.forEach((topic, list) -> ranges.put(topic, list.toBounds()));
+            TreeMap<Topic, RangeSet> ranges = new TreeMap<>();
+            lists.forEach((topic, list) -> ranges.put(topic, list.toSet()));
             return new PartitionSet(ranges);
         }
     }
@@ -337,22 +319,10 @@ public final class PartitionSet {
             ranges[count++] = (long) from << 32 | to;
         }
 
-        int[] toBounds() {
-            long[] sorted = Arrays.copyOf(ranges, count);
-            Arrays.sort(sorted);
-            int[] bounds = new int[2 * count];
-            int used = 0;
-            for (long range : sorted) {
-                int from = (int) (range >>> 32);
-                int to = (int) range;
-                if (used > 0 && from <= bounds[used - 1]) {
-                    bounds[used - 1] = Math.max(bounds[used - 1], to);
-                } else {
-                    bounds[used++] = from;
-                    bounds[used++] = to;
-                }
-            }
-            return Arrays.copyOf(bounds, used);
+        RangeSet toSet() {
+            RangeSet.Builder set = new RangeSet.Builder();
+            Arrays.stream(ranges, 0, count).sorted().forEach(range -> set.add((int) (range >>> 32), (int) range));
+            return set.build();
         }
     }
 }

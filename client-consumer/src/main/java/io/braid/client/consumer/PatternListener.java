@@ -221,9 +221,8 @@ final class PatternListener implements RebalanceListener {
         List<Matches> all = new ArrayList<>();
         PartitionCursor from = PartitionCursor.START;
         do {
-            ListMatchesResponse page = new Waits(parts)
-                    .await(parts.patterns.list(
-                            new ListMatchesRequest(regex, slots, from, ScanApis.MAX_LISTED), version()));
+            ListMatchesResponse page = parts.waits.await(
+                    parts.patterns.list(new ListMatchesRequest(regex, slots, from, ScanApis.MAX_LISTED), version()));
             all.add(page.matches());
             from = page.next();
         } while (!from.isStart());

@@ -1,5 +1,7 @@
 package io.braid.client.consumer;
 
+import io.braid.client.network.Failures;
+import io.braid.client.network.Futures;
 import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.message.VendorMessage;
 import io.braid.protocol.scan.ListMatchesRequest;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.RetriableException;
@@ -120,7 +121,7 @@ final class PatternLoop {
                 })
                 .exceptionally(failure -> {
                     shared.change(fetcher -> pattern.scans.forEach(
-                            scan -> fetcher.scans().onFailure(scan, ScanErrors.of(failure), System.nanoTime())));
+                            scan -> fetcher.scans().onFailure(scan, Failures.ofRequest(failure), System.nanoTime())));
                     shared.signal();
                     return null;
                 })
@@ -129,14 +130,11 @@ final class PatternLoop {
 
     /** Requests a page from a broker that has at least a metadata version, for up to {@code apiTimeout}. Any thread may call this. */
     CompletableFuture<ListMatchesResponse> list(ListMatchesRequest request, long version) {
-        CompletableFuture<ListMatchesResponse> result = new CompletableFuture<>();
         long deadlineNs = System.nanoTime() + SharedFetcher.nanos(parts.config.apiTimeout());
-        try {
-            parts.cluster.eventLoop().execute(() -> list(request, version, deadlineNs, result));
-        } catch (RejectedExecutionException e) {
-            result.completeExceptionally(new IllegalStateException("the consumer is closed", e));
-        }
-        return result;
+        return Futures.onLoop(
+                parts.cluster.eventLoop(),
+                "the consumer is closed",
+                result -> list(request, version, deadlineNs, result));
     }
 
     private void list(
@@ -150,13 +148,11 @@ final class PatternLoop {
             return;
         }
         send(request, ListMatchesResponse.class).whenComplete((page, failure) -> {
-            RuntimeException reason = failure == null ? page.error().exception() : ScanErrors.of(failure);
+            RuntimeException reason = failure == null ? page.error().exception() : Failures.ofRequest(failure);
             if (reason == null && page.matches().version() >= version) {
                 result.complete(page);
             } else if (reason == null || reason instanceof RetriableException) {
-                parts.cluster
-                        .eventLoop()
-                        .schedule(() -> list(request, version, deadlineNs, result), RETRY_NS, TimeUnit.NANOSECONDS);
+                parts.cluster.schedule(RETRY_NS, () -> list(request, version, deadlineNs, result));
             } else {
                 result.completeExceptionally(reason);
             }

@@ -169,7 +169,6 @@ final class Rebalances implements GroupMember.Listener {
         try {
             commit.get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             throw new InterruptException(e);
         } catch (ExecutionException | TimeoutException e) {
             log.warn("commit before revocation failed, records may be consumed again cause={}", e.toString());

@@ -1,12 +1,12 @@
 package io.braid.client.consumer;
 
 import io.braid.client.consumer.group.GroupMember;
+import io.braid.client.network.Failures;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
 import io.braid.protocol.scan.ResumePointsResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
@@ -139,7 +139,7 @@ final class ResumePoints {
         }
         return replace(topic, shared.get(fetcher -> topic.partitions()), List.of())
                 .thenRun(() -> shared.change(fetcher -> topic.rewound = false))
-                .exceptionallyCompose(failure -> backOff(ScanErrors.of(failure), deadlineNs))
+                .exceptionallyCompose(failure -> backOff(Failures.ofRequest(failure), deadlineNs))
                 .thenCompose(nothing -> removeRewound(deadlineNs));
     }
 
@@ -151,12 +151,7 @@ final class ResumePoints {
             throw new TimeoutException("the coordinator did not accept the lower offsets in time", reason);
         }
         CompletableFuture<Void> waited = new CompletableFuture<>();
-        parts.cluster
-                .eventLoop()
-                .schedule(
-                        () -> waited.complete(null),
-                        parts.config.client().retryBackoffMax().toNanos() / 4,
-                        TimeUnit.NANOSECONDS);
+        parts.cluster.schedule(parts.config.client().retryBackoffMax().toNanos() / 4, () -> waited.complete(null));
         return waited;
     }
 }

@@ -211,7 +211,7 @@ final class ScanCommits {
     private void awaitOrAbort(CompletableFuture<Void> request, String content) {
         parts.checkMayWait();
         try {
-            new Waits(parts).await(request);
+            parts.waits.await(request);
         } catch (ApiException | CommitFailedException e) {
             throw new TransactionAbortableException(
                     "the coordinator did not accept " + content + "; abort the transaction", e);

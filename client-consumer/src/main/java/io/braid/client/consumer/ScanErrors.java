@@ -1,6 +1,5 @@
 package io.braid.client.consumer;
 
-import io.braid.client.network.Failures;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.kafka.common.errors.RetriableException;
@@ -24,11 +23,6 @@ final class ScanErrors {
 
     static RuntimeException of(Errors error, ScannedTopic topic) {
         return error.exception("topic " + topic.assigned.name + ": " + error.message());
-    }
-
-    /** Converts the failure of a future. */
-    static RuntimeException of(Throwable failure) {
-        return OffsetRequests.failure(Failures.cause(failure));
     }
 
     /** Returns whether the broker or the stored data does not support scans. */

@@ -36,12 +36,7 @@ final class ScanLinks implements BrokerLink.Listener {
             if (!link.versions().speaks(request.apiKey())) {
                 throw new UnsupportedVersionException("broker " + broker + " does not support scans");
             }
-            return link.send(
-                            request.apiKey(),
-                            ScanApis.VERSION,
-                            request,
-                            cluster.config().requestTimeout())
-                    .thenApply(responseType::cast);
+            return link.request(ScanApis.VERSION, request, responseType);
         });
     }
 

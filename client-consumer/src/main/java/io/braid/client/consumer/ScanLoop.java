@@ -1,6 +1,7 @@
 package io.braid.client.consumer;
 
 import io.braid.client.network.Backoff;
+import io.braid.client.network.Failures;
 import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePointsResponse;
@@ -35,8 +36,7 @@ final class ScanLoop {
         this.shared = parts.shared;
         this.fetchLinks = new ScanLinks(parts.cluster);
         this.surveyLinks = new ScanLinks(parts.cluster);
-        this.startBackoff = new Backoff(
-                parts.config.client().retryBackoff(), parts.config.client().retryBackoffMax(), Math::random);
+        this.startBackoff = parts.cluster.newBackoff();
     }
 
     /** Runs one pass. Returns the nanoseconds until the next one, or {@link Long#MAX_VALUE}. */
@@ -128,7 +128,7 @@ final class ScanLoop {
             if (failure == null) {
                 startBackoff.reset();
             } else {
-                RuntimeException reason = ScanErrors.of(failure);
+                RuntimeException reason = Failures.ofRequest(failure);
                 log.debug("cannot start scan topic={} cause={}", scan.topic.assigned.name, reason.toString());
                 shared.change(fetcher -> fetcher.scans().onFailure(scan, reason, System.nanoTime()));
                 parts.cluster.refresh();
@@ -139,7 +139,7 @@ final class ScanLoop {
 
     private void continueAfter(long delayNs, java.util.function.Consumer<Fetcher> change) {
         if (delayNs > 0) {
-            parts.cluster.eventLoop().schedule(() -> continueAfter(0, change), delayNs, TimeUnit.NANOSECONDS);
+            parts.cluster.schedule(delayNs, () -> continueAfter(0, change));
         } else {
             shared.change(change);
         }
@@ -175,7 +175,7 @@ final class ScanLoop {
                 })
                 .whenComplete((response, failure) -> {
                     if (failure != null) {
-                        RuntimeException reason = ScanErrors.of(failure);
+                        RuntimeException reason = Failures.ofRequest(failure);
                         log.debug("scan failed broker={} cause={}", call.broker(), reason.toString());
                         shared.change(fetcher -> fetcher.scanFetches().onFailure(call, reason, System.nanoTime()));
                         parts.cluster.refresh();

@@ -11,24 +11,14 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 /**
  * Creates and removes the rows of scanned partitions, and passes them the batches of their scans; see
  * {@link ScannedTopic}. Guarded by the {@link Fetcher}'s lock.
+ *
+ * @param router sets the leader of a new row, given the current time
  */
-final class ScanRows {
-    private final Positions positions;
-    private final ReceivedChunks received;
-    private final FetchSessions sessions;
-    private final ObjLongConsumer<AssignedPartition> router;
-
-    /** @param router sets the leader of a new row, given the current time */
-    ScanRows(
-            Positions positions,
-            ReceivedChunks received,
-            FetchSessions sessions,
-            ObjLongConsumer<AssignedPartition> router) {
-        this.positions = positions;
-        this.received = received;
-        this.sessions = sessions;
-        this.router = router;
-    }
+record ScanRows(
+        Positions positions,
+        ReceivedChunks received,
+        FetchSessions sessions,
+        ObjLongConsumer<AssignedPartition> router) {
 
     /** Takes a partition out of its scan, so that it is fetched by offset, and returns its row. */
     AssignedPartition detach(Scan scan, int partition, long nowNs) {

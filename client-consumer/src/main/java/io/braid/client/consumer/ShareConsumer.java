@@ -2,6 +2,7 @@ package io.braid.client.consumer;
 
 import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
+import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -86,8 +87,7 @@ public final class ShareConsumer<K, V> implements AutoCloseable {
     }
 
     private Thread newThread(Runnable task, String role) {
-        Thread thread = new Thread(task, "braid-share-" + role);
-        thread.setDaemon(true);
+        Thread thread = NodeRuntime.SYSTEM.thread("braid-share-" + role, task);
         threads.add(thread);
         return thread;
     }

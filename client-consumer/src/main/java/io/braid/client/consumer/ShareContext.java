@@ -1,8 +1,6 @@
 package io.braid.client.consumer;
 
 import io.braid.client.ClusterClient;
-import io.braid.client.network.Backoff;
-import java.time.Duration;
 
 /**
  * The member identity and the components that all parts of a share consumer use.
@@ -21,13 +19,5 @@ record ShareContext(
 
         /** Stops the consumer. */
         void fail(RuntimeException error);
-    }
-
-    Duration requestTimeout() {
-        return cluster.config().requestTimeout();
-    }
-
-    Backoff newBackoff() {
-        return new Backoff(cluster.config().retryBackoff(), cluster.config().retryBackoffMax(), Math::random);
     }
 }

@@ -39,12 +39,12 @@ final class ShareMembership {
         this.context = context;
         this.topics = topics;
         this.routing = routing;
-        this.backoff = context.newBackoff();
+        this.backoff = context.cluster().newBackoff();
         this.coordinator = new Coordinator(
                 context.cluster(),
                 Coordinator.Kind.GROUP,
                 context.group(),
-                context.newBackoff(),
+                context.cluster().newBackoff(),
                 context.wake(),
                 context.errors()::fail);
     }
@@ -82,17 +82,16 @@ final class ShareMembership {
                 .setSubscribedTopicNames(confirmed ? null : topics);
         inFlight = true;
         confirmed = false;
-        link.send(ApiKeys.SHARE_GROUP_HEARTBEAT.id, VERSION, request, context.requestTimeout())
-                .whenComplete((response, failure) -> {
-                    inFlight = false;
-                    dueNs = System.nanoTime() + backoff.nextNs();
-                    if (failure != null) {
-                        coordinator.moved();
-                    } else if (epoch != LEAVE) {
-                        onResponse((ShareGroupHeartbeatResponseData) response);
-                    }
-                    context.wake().run();
-                });
+        link.request(VERSION, request, ShareGroupHeartbeatResponseData.class).whenComplete((response, failure) -> {
+            inFlight = false;
+            dueNs = System.nanoTime() + backoff.nextNs();
+            if (failure != null) {
+                coordinator.moved();
+            } else if (epoch != LEAVE) {
+                onResponse(response);
+            }
+            context.wake().run();
+        });
     }
 
     private void onResponse(ShareGroupHeartbeatResponseData response) {

@@ -6,6 +6,7 @@ import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.client.routing.BrokerNode;
 import io.braid.protocol.network.LeasedResponse;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.KafkaException;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -53,7 +53,7 @@ final class ShareSession implements BrokerLink.Listener {
         this.context = context;
         this.routing = routing;
         this.link = context.cluster().ownLink(broker, this);
-        this.backoff = context.newBackoff();
+        this.backoff = context.cluster().newBackoff();
     }
 
     boolean idle() {
@@ -68,11 +68,10 @@ final class ShareSession implements BrokerLink.Listener {
             return;
         }
         if (maxRecords > 0 && !wanted.isEmpty()) {
-            send(ApiKeys.SHARE_FETCH, fetch(wanted, maxRecords), nowNs);
+            send(fetch(wanted, maxRecords), nowNs);
         } else if (epoch > 0 && nowNs - sentNs > KEEP_ALIVE_NS) {
             // The broker closes idle connections, which would release the records of long jobs.
             send(
-                    ApiKeys.SHARE_ACKNOWLEDGE,
                     new ShareAcknowledgeRequestData()
                             .setGroupId(context.group())
                             .setMemberId(context.memberId())
@@ -120,15 +119,12 @@ final class ShareSession implements BrokerLink.Listener {
         });
     }
 
-    private void send(ApiKeys api, ApiMessage request, long nowNs) {
+    private void send(ApiMessage request, long nowNs) {
         inFlight = true;
         sentNs = nowNs;
         epoch = epoch == Integer.MAX_VALUE ? 1 : epoch + 1;
-        link.sendLeased(
-                        api.id,
-                        ShareContext.VERSION,
-                        request,
-                        context.requestTimeout().plusMillis(MAX_WAIT_MS))
+        Duration timeout = context.cluster().config().requestTimeout().plusMillis(MAX_WAIT_MS);
+        link.sendLeased(request.apiKey(), ShareContext.VERSION, request, timeout)
                 .whenComplete((response, failure) -> {
                     inFlight = false;
                     if (failure == null) {

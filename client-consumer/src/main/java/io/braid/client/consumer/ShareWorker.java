@@ -6,20 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The loop of a share consumer's handler threads. Thread-safe. */
-final class ShareWorker<K, V> implements Runnable {
+record ShareWorker<K, V>(ShareContext context, Deserializer<K> keys, Deserializer<V> values, ShareHandler<K, V> handler)
+        implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(ShareWorker.class);
-
-    private final ShareContext context;
-    private final Deserializer<K> keys;
-    private final Deserializer<V> values;
-    private final ShareHandler<K, V> handler;
-
-    ShareWorker(ShareContext context, Deserializer<K> keys, Deserializer<V> values, ShareHandler<K, V> handler) {
-        this.context = context;
-        this.keys = keys;
-        this.values = values;
-        this.handler = handler;
-    }
 
     @Override
     public void run() {

@@ -76,15 +76,6 @@ final class SharedFetcher {
         }
     }
 
-    Chunk take() {
-        lock.lock();
-        try {
-            return fetcher.take();
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /**
      * Takes one chunk, or several of a scan, whose chunks are too small to be worth a lock each. All but the last
      * together have fewer records than the limit.
@@ -124,16 +115,6 @@ final class SharedFetcher {
     /** See {@link Fetcher#readAgain}. */
     void readAgain(Chunk chunk, long nextOffset) {
         change(fetcher -> fetcher.readAgain(chunk, nextOffset, System.nanoTime()));
-    }
-
-    /** See {@link Fetcher#onUnreadable}. */
-    boolean unreadable(Chunk chunk, UnreadableRecordException reason) {
-        lock.lock();
-        try {
-            return fetcher.onUnreadable(chunk, reason, System.nanoTime());
-        } finally {
-            lock.unlock();
-        }
     }
 
     /** Converts a duration to nanoseconds, capped at about 146 years. */

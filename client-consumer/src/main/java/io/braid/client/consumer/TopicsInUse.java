@@ -6,7 +6,6 @@ import io.braid.client.routing.TopicRoute;
 import io.braid.protocol.scan.PatternSlots;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 
@@ -15,14 +14,14 @@ import org.apache.kafka.common.Uuid;
 final class TopicsInUse {
     private final ClusterClient cluster;
     private final SharedFetcher shared;
-    private final Runnable renewRouting;
+    private final FetchLoop loop;
     private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
 
-    /** @param renewRouting makes the fetch loop reread the routing table; may be called on any thread */
-    TopicsInUse(ClusterClient cluster, SharedFetcher shared, Runnable renewRouting) {
-        this.cluster = cluster;
-        this.shared = shared;
-        this.renewRouting = renewRouting;
+    /** Requires the fetch loop to exist. */
+    TopicsInUse(ConsumerParts parts) {
+        this.cluster = parts.cluster;
+        this.shared = parts.shared;
+        this.loop = parts.loop;
     }
 
     void use(PartitionSet partitions) {
@@ -35,7 +34,7 @@ final class TopicsInUse {
     private void use(String topic, PartitionSet partitions) {
         cluster.use(topic).whenComplete((route, failure) -> {
             if (failure == null) {
-                renewRouting.run(); // if the topic was already in the table, no update will follow
+                loop.renewRouting(); // if the topic was already in the table, no update will follow
                 if (partitions.rangesOf(topic).end() > route.partitionCount() || isAnother(route)) {
                     awaitPartitions(topic);
                 }
@@ -43,8 +42,7 @@ final class TopicsInUse {
                 boolean assigned = shared.get(fetcher -> fetcher.onUnusableTopic(topic, reason));
                 shared.signal();
                 if (assigned && !cluster.eventLoop().isShuttingDown()) {
-                    long pauseNs = cluster.config().retryBackoffMax().toNanos();
-                    cluster.eventLoop().schedule(() -> again(topic), pauseNs, TimeUnit.NANOSECONDS);
+                    cluster.schedule(cluster.config().retryBackoffMax().toNanos(), () -> again(topic));
                 }
             }
         });
@@ -58,13 +56,11 @@ final class TopicsInUse {
     /** Refreshes a route that lacks assigned partitions. No request names them, so no error would trigger a refresh. */
     private void awaitPartitions(String topic) {
         if (!cluster.eventLoop().isShuttingDown() && incomplete.add(topic)) {
-            Runnable recheck = () -> {
+            cluster.eventLoop().execute(cluster::refresh);
+            cluster.schedule(cluster.config().retryBackoffMax().toNanos(), () -> {
                 incomplete.remove(topic);
                 again(topic);
-            };
-            cluster.eventLoop().execute(cluster::refresh);
-            cluster.eventLoop()
-                    .schedule(recheck, cluster.config().retryBackoffMax().toNanos(), TimeUnit.NANOSECONDS);
+            });
         }
     }
 

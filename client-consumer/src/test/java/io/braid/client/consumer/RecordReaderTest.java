@@ -23,6 +23,7 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -129,7 +130,7 @@ class RecordReaderTest {
     }
 
     private static byte[] array(ByteBuffer buffer) {
-        return buffer == null ? null : Bytes.copy(buffer);
+        return buffer == null ? null : Utils.toArray(buffer);
     }
 
     @Test

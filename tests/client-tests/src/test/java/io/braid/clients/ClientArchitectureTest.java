@@ -96,7 +96,6 @@ class ClientArchitectureTest {
 
     private static final Set<String> GROUP_CORES = Set.of(
             "Membership",
-            "MembershipLife",
             "ServerAssignedMembership",
             "ClassicMembership",
             "ClassicAssignment",

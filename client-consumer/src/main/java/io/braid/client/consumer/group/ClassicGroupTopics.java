@@ -55,7 +55,11 @@ final class ClassicGroupTopics {
         led = Set.copyOf(groupTopics);
         counts = Optional.empty();
         nextNs = nowNs + ageNs;
-        return new MemberEvent.WantTopics(led, Set.of());
+        return wantTopics(led);
+    }
+
+    private static MemberEvent wantTopics(Set<String> names) {
+        return to -> to.wantTopics(names, Set.of());
     }
 
     /** Makes this member a follower. */
@@ -71,10 +75,10 @@ final class ClassicGroupTopics {
         if (nextNs() != Long.MAX_VALUE && nowNs - nextNs >= 0) {
             nextNs = nowNs + ageNs;
             if (subscription.expression().isPresent()) {
-                wanted.add(new MemberEvent.WantAllTopics());
+                wanted.add(MemberEvents::wantAllTopics);
             }
             if (leads) {
-                wanted.add(new MemberEvent.WantTopics(led, Set.of()));
+                wanted.add(wantTopics(led));
             }
         }
         return wanted;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -27,7 +28,7 @@ import org.apache.kafka.common.protocol.types.SchemaException;
  * revokes everything before joining. Static members (KIP-345) do not send LeaveGroup. Topics are identified by name
  * only.
  */
-final class ClassicMembership extends MembershipLife {
+final class ClassicMembership extends Membership {
     private static final int NO_GENERATION = -1;
 
     /** The next step of a joining member. */
@@ -141,7 +142,7 @@ final class ClassicMembership extends MembershipLife {
     // ---- requests
 
     @Override
-    public Optional<MemberCall> poll(long nowNs) {
+    Optional<MemberCall> poll(long nowNs) {
         checkAlive(nowNs);
         if (active()) {
             topics.dueLookups(nowNs).forEach(ownership::add);
@@ -179,7 +180,7 @@ final class ClassicMembership extends MembershipLife {
     }
 
     @Override
-    public long nextNs(long nowNs) {
+    long nextNs(long nowNs) {
         long nextNs = active() ? Math.min(staleNs(), topics.nextNs()) : Long.MAX_VALUE;
         if (inFlight.isPresent()) {
             return nextNs;
@@ -198,7 +199,7 @@ final class ClassicMembership extends MembershipLife {
     // ---- responses
 
     @Override
-    public void onNoResponse(MemberCall call, long nowNs) {
+    void onNoResponse(MemberCall call, long nowNs) {
         if (!isCurrent(call)) {
             return;
         }
@@ -217,7 +218,7 @@ final class ClassicMembership extends MembershipLife {
     }
 
     @Override
-    public void onResponse(MemberCall call, ApiMessage response, long nowNs) {
+    void onResponse(MemberCall call, ApiMessage response, long nowNs) {
         if (!isCurrent(call)) {
             return;
         }
@@ -326,7 +327,7 @@ final class ClassicMembership extends MembershipLife {
                 pause(nowNs);
             }
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE -> {
-                ownership.add(new MemberEvent.CoordinatorMoved());
+                ownership.add(MemberEvents::coordinatorMoved);
                 tryAgain(requested, nowNs);
             }
             default -> {
@@ -364,7 +365,7 @@ final class ClassicMembership extends MembershipLife {
     // ---- topics
 
     @Override
-    public void onAllTopics(Collection<KnownTopic> found, long nowNs) {
+    void onAllTopics(Collection<KnownTopic> found, long nowNs) {
         boolean changed = topics.onAll(found);
         if (phase() == Phase.JOINING && step == Step.LOOK) {
             beginIfReady();
@@ -374,25 +375,27 @@ final class ClassicMembership extends MembershipLife {
     }
 
     @Override
-    public void onRoute(KnownTopic topic, long nowNs) {
+    void onRoute(KnownTopic topic, long nowNs) {
         topics.onRoute(topic, nowNs);
     }
 
     @Override
-    public void onTopics(Collection<KnownTopic> found, long nowNs) {
+    void onTopics(Collection<KnownTopic> found, long nowNs) {
         boolean changed = topics.onLed(found);
         if (phase() == Phase.JOINING && step == Step.ASSIGN && !computing) {
             computing = true;
             Map<String, KnownTopic> known = new TreeMap<>();
             found.forEach(topic -> known.put(topic.name(), topic));
-            ownership.add(new MemberEvent.Compute(rounds, assignment.computation(protocol, members, known)));
+            int round = rounds;
+            Supplier<Map<String, byte[]>> computation = assignment.computation(protocol, members, known);
+            ownership.add(to -> to.compute(round, computation));
         } else if (changed && active()) {
             wantRound();
         }
     }
 
     @Override
-    public void onComputed(int round, Optional<Map<String, byte[]>> parts, long nowNs) {
+    void onComputed(int round, Optional<Map<String, byte[]>> parts, long nowNs) {
         if (phase() != Phase.JOINING || step != Step.ASSIGN || round != rounds) {
             return;
         }
@@ -416,7 +419,7 @@ final class ClassicMembership extends MembershipLife {
     }
 
     @Override
-    public MemberIdentity identity() {
+    MemberIdentity identity() {
         return generation == NO_GENERATION ? MemberIdentity.NONE : new MemberIdentity(memberId, generation);
     }
 }

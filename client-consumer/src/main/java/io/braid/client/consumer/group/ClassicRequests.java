@@ -15,21 +15,13 @@ import org.apache.kafka.common.protocol.ApiKeys;
  * Builds the requests of a classic member. JoinGroup and SyncGroup responses can wait for the slowest member to join,
  * up to {@link GroupConfig#maxPollInterval}. Owned by its membership.
  */
-final class ClassicRequests {
+record ClassicRequests(GroupConfig config, ClassicAssignment assignment) {
     private static final String PROTOCOL_TYPE = "consumer";
     private static final int JOIN_VERSIONS = 9;
     private static final int SYNC_VERSIONS = 5;
     private static final int HEARTBEAT_VERSIONS = 4;
     private static final int LEAVE_VERSIONS = 5;
     private static final long JOIN_GRACE_MS = 5000;
-
-    private final GroupConfig config;
-    private final ClassicAssignment assignment;
-
-    ClassicRequests(GroupConfig config, ClassicAssignment assignment) {
-        this.config = config;
-        this.assignment = assignment;
-    }
 
     private long slowTimeoutMs() {
         return config.maxPollInterval().toMillis() + JOIN_GRACE_MS;

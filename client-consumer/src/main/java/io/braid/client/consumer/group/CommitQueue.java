@@ -41,8 +41,6 @@ final class CommitQueue {
     private Map<TopicPartition, Entry> inFlight = Map.of();
     private PartitionSet revokedInFlight = PartitionSet.EMPTY; // partitions reassigned since the request was sent
     private Map<String, Uuid> idsInFlight = Map.of();
-    private long notBeforeNs;
-    private boolean paused;
 
     /**
      * An offset to commit.
@@ -104,7 +102,7 @@ final class CommitQueue {
      * {@link #onNoResponse} is called.
      */
     Map<TopicPartition, OffsetAndMetadata> next(long nowNs) {
-        if (!inFlight.isEmpty() || waiting.isEmpty() || (paused && nowNs - notBeforeNs < 0)) {
+        if (!inFlight.isEmpty() || waiting.isEmpty() || backoff.remainingNs(nowNs) > 0) {
             return Map.of();
         }
         inFlight = new LinkedHashMap<>();
@@ -155,7 +153,7 @@ final class CommitQueue {
         }
         long nextNs = nextExpiryNs();
         if (inFlight.isEmpty() && !waiting.isEmpty()) {
-            nextNs = Math.min(nextNs, paused ? notBeforeNs : nowNs);
+            nextNs = Math.min(nextNs, nowNs + backoff.remainingNs(nowNs));
         }
         return nextNs;
     }
@@ -203,9 +201,9 @@ final class CommitQueue {
         }
         revokedInFlight = PartitionSet.EMPTY;
         if (again) {
-            pause(nowNs);
+            backoff.pause(nowNs);
         } else {
-            paused = false;
+
             backoff.reset();
         }
     }
@@ -214,18 +212,13 @@ final class CommitQueue {
     void onNoResponse(long nowNs) {
         takeInFlight().forEach(this::putBack);
         revokedInFlight = PartitionSet.EMPTY;
-        pause(nowNs);
+        backoff.pause(nowNs);
     }
 
     private Map<TopicPartition, Entry> takeInFlight() {
         Map<TopicPartition, Entry> sent = inFlight;
         inFlight = Map.of();
         return sent;
-    }
-
-    private void pause(long nowNs) {
-        paused = true;
-        notBeforeNs = nowNs + backoff.nextNs();
     }
 
     private void putBack(TopicPartition partition, Entry entry) {

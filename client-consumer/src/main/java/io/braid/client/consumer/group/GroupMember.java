@@ -8,10 +8,10 @@ import io.braid.client.MemberOffsets;
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Alarm;
 import io.braid.client.network.ApiVersionRanges;
-import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.protocol.network.UnreadableResponseException;
+import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ResumePoint;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -88,7 +87,6 @@ public final class GroupMember {
     private final EventLoop eventLoop;
     private final GroupConfig config;
     private final Listener listener;
-    private final Random random = new Random();
     private final Coordinator coordinator;
     private final TopicLookup topics;
     private final GroupOffsets offsets;
@@ -121,18 +119,13 @@ public final class GroupMember {
         this.reportedAliveNs = aliveNs;
         this.alarm = new Alarm(eventLoop, this::poll);
         this.coordinator = new Coordinator(
-                cluster, Coordinator.Kind.GROUP, config.groupId(), newBackoff(), this::wake, this::onFatal);
-        this.topics = new TopicLookup(cluster, newBackoff(), this::wake);
-        this.offsets = new GroupOffsets(cluster, config, this::identity, coordinator, this::newBackoff, this::wake);
+                cluster, Coordinator.Kind.GROUP, config.groupId(), cluster.newBackoff(), this::wake, this::onFatal);
+        this.topics = new TopicLookup(cluster, this::wake, this::onTopics, this::onAllTopics);
+        this.offsets = new GroupOffsets(cluster, config, this::identity, coordinator, this::wake);
         this.protocol =
-                new ProtocolChoice(config, this::newBackoff, cluster.config().metadataMaxAge());
+                new ProtocolChoice(config, cluster::newBackoff, cluster.config().metadataMaxAge());
         this.constructed = true;
         wake();
-    }
-
-    private Backoff newBackoff() {
-        Duration first = cluster.config().retryBackoff();
-        return new Backoff(first, cluster.config().retryBackoffMax(), random::nextDouble);
     }
 
     // ---- application calls
@@ -242,7 +235,7 @@ public final class GroupMember {
 
     private Optional<RuntimeException> commitRejection(Set<TopicPartition> partitions) {
         if (left.isDone()) {
-            return Optional.of(new IllegalStateException("the member has left group " + config.groupId()));
+            return Optional.of(hasLeft());
         }
         if (failure.isPresent()) {
             return Optional.of(new CommitFailedException("the membership ended: " + failure.get()));
@@ -273,8 +266,7 @@ public final class GroupMember {
     public CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> committed(
             PartitionSet partitions, boolean stable) {
         if (left.isDone()) {
-            return CompletableFuture.failedFuture(
-                    new IllegalStateException("the member has left group " + config.groupId()));
+            return CompletableFuture.failedFuture(hasLeft());
         }
         return offsets.committed(partitions, stable);
     }
@@ -288,8 +280,7 @@ public final class GroupMember {
     public CompletableFuture<ResumePointsResponse> resumePoints(
             Uuid topicId, RangeSet partitions, boolean replace, List<ResumePoint> points) {
         if (left.isDone()) {
-            return CompletableFuture.failedFuture(
-                    new IllegalStateException("the member has left group " + config.groupId()));
+            return CompletableFuture.failedFuture(hasLeft());
         }
         return offsets.resumePoints(new ResumePointsRequest(
                 config.groupId(), identity.memberId(), identity.epoch(), topicId, partitions, replace, points));
@@ -332,7 +323,11 @@ public final class GroupMember {
         alarm.cancel();
         coordinator.close();
         left.complete(null);
-        offsets.failAll(new IllegalStateException("the member has left group " + config.groupId()));
+        offsets.failAll(hasLeft());
+    }
+
+    private IllegalStateException hasLeft() {
+        return new IllegalStateException("the member has left group " + config.groupId());
     }
 
     public MemberState state() {
@@ -392,7 +387,7 @@ public final class GroupMember {
                 membership.flatMap(member -> member.poll(nowNs)).ifPresent(call -> send(call, link, nowNs));
             }
             dispatchEvents();
-            topics.poll(link, nowNs, this::onTopics, this::onAllTopics);
+            topics.poll(link, nowNs);
         }
         offsets.poll(link, nowNs);
     }
@@ -452,8 +447,7 @@ public final class GroupMember {
             short version = over.get().versions().version(call.key(), call.highestVersion());
             over.get().send(call.key().id, version, call.request(), timeout).whenComplete((response, lost) -> {
                 onOutcome(member, call, response, Failures.cause(lost));
-                dispatchEvents();
-                wake();
+                onChanged();
             });
         } catch (UnsupportedVersionException e) {
             onFatal(e);
@@ -484,20 +478,17 @@ public final class GroupMember {
 
     private void onRoute(KnownTopic topic) {
         membership.ifPresent(member -> member.onRoute(topic, System.nanoTime()));
-        dispatchEvents();
-        wake();
+        onChanged();
     }
 
     private void onTopics(Collection<KnownTopic> found) {
         membership.ifPresent(member -> member.onTopics(found, System.nanoTime()));
-        dispatchEvents();
-        wake();
+        onChanged();
     }
 
     private void onAllTopics(Collection<KnownTopic> found) {
         membership.ifPresent(member -> member.onAllTopics(found, System.nanoTime()));
-        dispatchEvents();
-        wake();
+        onChanged();
     }
 
     private void onFatal(KafkaException fatal) {
@@ -512,6 +503,12 @@ public final class GroupMember {
     }
 
     // ---- events
+
+    /** Continues after the membership has received a result. */
+    private void onChanged() {
+        dispatchEvents();
+        wake();
+    }
 
     /** Dispatches the membership's events in order, even if the listener causes more. */
     private void dispatchEvents() {
@@ -557,8 +554,7 @@ public final class GroupMember {
                 onLoop(() -> offsets.flushed().thenRun(() -> {
                     member.onRevoked(revocation, System.nanoTime());
                     offsets.onGone(partitions.minus(member.owned()));
-                    dispatchEvents();
-                    wake();
+                    onChanged();
                 }));
             });
         }
@@ -635,8 +631,7 @@ public final class GroupMember {
                             log.warn("assignment failed group={} cause={}", config.groupId(), failed.toString());
                         }
                         member.onComputed(round, Optional.ofNullable(computed), System.nanoTime());
-                        dispatchEvents();
-                        wake();
+                        onChanged();
                     }));
         }
 
@@ -645,9 +640,9 @@ public final class GroupMember {
          * allows.
          */
         private void onThread(Runnable assignment) {
-            Thread thread = new Thread(assignment, "braid-assignment-" + config.groupId());
-            thread.setDaemon(true);
-            thread.start();
+            NodeRuntime.SYSTEM
+                    .thread("braid-assignment-" + config.groupId(), assignment)
+                    .start();
         }
 
         @Override

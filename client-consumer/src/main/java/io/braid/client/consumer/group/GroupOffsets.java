@@ -52,8 +52,6 @@ final class GroupOffsets {
     private final Map<Commit, CompletableFuture<Void>> waiting = new HashMap<>();
     private final Queue<Query> queries = new ArrayDeque<>();
     private boolean querying;
-    private boolean queriesPaused;
-    private long queriesNotBeforeNs;
 
     private record Query(
             CommittedQuery query, boolean stable, CompletableFuture<Map<TopicPartition, OffsetAndMetadata>> result) {}
@@ -63,15 +61,14 @@ final class GroupOffsets {
             GroupConfig config,
             Supplier<MemberIdentity> identity,
             Coordinator coordinator,
-            Supplier<Backoff> backoffs,
             Runnable wake) {
         this.cluster = cluster;
         this.config = config;
         this.identity = identity;
         this.coordinator = coordinator;
         this.wake = wake;
-        this.commits = new CommitQueue(config.groupId(), backoffs.get());
-        this.queryBackoff = backoffs.get();
+        this.commits = new CommitQueue(config.groupId(), cluster.newBackoff());
+        this.queryBackoff = cluster.newBackoff();
     }
 
     private long deadlineNs() {
@@ -124,13 +121,8 @@ final class GroupOffsets {
                     new ResumePointsResponse(Errors.NONE, List.of(), request.partitions()));
         }
         return link.get()
-                .send(
-                        ScanApis.RESUME_POINTS,
-                        ScanApis.VERSION,
-                        request,
-                        cluster.config().requestTimeout())
-                .thenApply(message -> {
-                    ResumePointsResponse response = (ResumePointsResponse) message;
+                .request(ScanApis.VERSION, request, ResumePointsResponse.class)
+                .thenApply(response -> {
                     if (movedAway(response.error())) {
                         coordinator.moved();
                     }
@@ -166,8 +158,8 @@ final class GroupOffsets {
         for (Query query : queries) {
             nextNs = Math.min(nextNs, query.query().deadlineNs);
         }
-        boolean asks = connected && !querying && !queries.isEmpty() && queriesPaused;
-        return asks ? Math.min(nextNs, queriesNotBeforeNs) : nextNs;
+        boolean asks = connected && !querying && !queries.isEmpty();
+        return asks ? Math.min(nextNs, queryBackoff.endNs()) : nextNs;
     }
 
     /** Fails operations whose deadline has passed, even if no coordinator is known. */
@@ -189,7 +181,7 @@ final class GroupOffsets {
         if (!batch.isEmpty()) {
             send(link, batch);
         }
-        boolean mayRequest = !querying && !(queriesPaused && nowNs - queriesNotBeforeNs < 0);
+        boolean mayRequest = !querying && queryBackoff.remainingNs(nowNs) == 0;
         while (mayRequest && !queries.isEmpty() && queries.peek().query().done()) {
             finish(queries.peek());
         }
@@ -213,27 +205,22 @@ final class GroupOffsets {
                 outcomes.keySet().forEach(batch::remove);
             }
             ApiMessage request = messages.commit(member, config.instanceId(), batch);
-            link.send(
-                            ApiKeys.OFFSET_COMMIT.id,
-                            version,
-                            request,
-                            cluster.config().requestTimeout())
-                    .whenComplete((response, failure) -> {
-                        long nowNs = System.nanoTime();
-                        if (failure != null) {
-                            commits.onNoResponse(nowNs);
-                        } else {
-                            outcomes.putAll(messages.committed((OffsetCommitResponseData) response));
-                            skipDeleted(
-                                    outcomes,
-                                    MetadataVersionTag.of(response).orElse(Long.MAX_VALUE),
-                                    version < OffsetMessages.FIRST_VERSION_WITH_IDS,
-                                    isMember);
-                            onCommitted(outcomes, isMember, nowNs);
-                        }
-                        completeCommits();
-                        wake.run();
-                    });
+            link.request(version, request, OffsetCommitResponseData.class).whenComplete((response, failure) -> {
+                long nowNs = System.nanoTime();
+                if (failure != null) {
+                    commits.onNoResponse(nowNs);
+                } else {
+                    outcomes.putAll(messages.committed(response));
+                    skipDeleted(
+                            outcomes,
+                            MetadataVersionTag.of(response).orElse(Long.MAX_VALUE),
+                            version < OffsetMessages.FIRST_VERSION_WITH_IDS,
+                            isMember);
+                    onCommitted(outcomes, isMember, nowNs);
+                }
+                completeCommits();
+                wake.run();
+            });
         } catch (UnsupportedVersionException e) {
             commits.failAll(e);
             completeCommits();
@@ -304,20 +291,15 @@ final class GroupOffsets {
             short version = link.versions().version(ApiKeys.OFFSET_FETCH, limit(FETCH_VERSIONS, piece, ids));
             OffsetMessages messages = new OffsetMessages(config.groupId(), version, ids);
             ApiMessage request = messages.fetch(identity.get(), piece, query.stable());
-            link.send(
-                            ApiKeys.OFFSET_FETCH.id,
-                            version,
-                            request,
-                            cluster.config().requestTimeout())
-                    .whenComplete((response, failure) -> {
-                        querying = false;
-                        if (failure != null) {
-                            pauseQueries();
-                        } else if (!query.query().done()) {
-                            onFetched(query, piece, messages, (OffsetFetchResponseData) response);
-                        }
-                        wake.run();
-                    });
+            link.request(version, request, OffsetFetchResponseData.class).whenComplete((response, failure) -> {
+                querying = false;
+                if (failure != null) {
+                    queryBackoff.pause(System.nanoTime());
+                } else if (!query.query().done()) {
+                    onFetched(query, piece, messages, response);
+                }
+                wake.run();
+            });
         } catch (UnsupportedVersionException e) {
             querying = false;
             query.query().fail(e);
@@ -339,19 +321,14 @@ final class GroupOffsets {
             coordinator.moved();
         }
         if (again) {
-            pauseQueries();
+            queryBackoff.pause(System.nanoTime());
         } else {
-            queriesPaused = false;
+
             queryBackoff.reset();
         }
         if (query.query().done()) {
             finish(query);
         }
-    }
-
-    private void pauseQueries() {
-        queriesPaused = true;
-        queriesNotBeforeNs = System.nanoTime() + queryBackoff.nextNs();
     }
 
     private void finish(Query query) {
@@ -378,9 +355,6 @@ final class GroupOffsets {
     }
 
     private Uuid id(String topic) {
-        return Optional.of(cluster.routing())
-                .flatMap(table -> table.topic(topic))
-                .map(TopicRoute::id)
-                .orElse(Uuid.ZERO_UUID);
+        return cluster.routing().topic(topic).map(TopicRoute::id).orElse(Uuid.ZERO_UUID);
     }
 }

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
@@ -31,13 +30,11 @@ final class HeartbeatPartitions {
     void report(ConsumerGroupHeartbeatRequestData request, PartitionSet owned) {
         rangesInFlight = rangesSupported && largestTopic(owned) >= MIN_FOR_RANGES;
         if (rangesInFlight) {
-            Map<Uuid, IntStream.Builder> bounds = new TreeMap<>();
-            owned.forEachRange((topic, from, to) -> bounds.computeIfAbsent(topic.id(), id -> IntStream.builder())
-                    .add(from)
-                    .add(to));
+            Map<Uuid, RangeSet.Builder> builders = new TreeMap<>();
+            owned.forEachRange((topic, from, to) -> builders.computeIfAbsent(topic.id(), id -> new RangeSet.Builder())
+                    .add(from, to));
             Map<Uuid, RangeSet> ranges = new TreeMap<>();
-            bounds.forEach((id, ofTopic) ->
-                    ranges.put(id, RangeSet.ofBounds(ofTopic.build().toArray())));
+            builders.forEach((id, builder) -> ranges.put(id, builder.build()));
             AssignmentRanges.add(request, ranges);
         } else {
             request.setTopicPartitions(owned.topics().stream()

@@ -42,8 +42,8 @@ final class Ownership {
         }
         pending = true;
         revoking = partitions;
-        revocations++;
-        add(new MemberEvent.Revoke(revocations, partitions));
+        int revocation = ++revocations;
+        add(to -> to.revoke(revocation, partitions));
     }
 
     /** Completes a revocation. Returns false if it is not the current one. */
@@ -59,8 +59,9 @@ final class Ownership {
 
     /** Adds partitions, and emits an event even if there are none. */
     void assign(PartitionSet added) {
-        owned = owned.union(added);
-        add(new MemberEvent.Assign(added, owned));
+        PartitionSet whole = owned.union(added);
+        owned = whole;
+        add(to -> to.assign(added, whole));
     }
 
     /** Reports all owned partitions as lost, and cancels any revocation in progress. */
@@ -70,7 +71,7 @@ final class Ownership {
         revoking = PartitionSet.EMPTY;
         owned = PartitionSet.EMPTY;
         if (!lost.isEmpty()) {
-            add(new MemberEvent.Lose(lost));
+            add(to -> to.lose(lost));
         }
     }
 

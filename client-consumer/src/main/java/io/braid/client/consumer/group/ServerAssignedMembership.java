@@ -27,7 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
  * and immediately acknowledges the result in a heartbeat. A heartbeat contains only the fields that have changed,
  * unless the previous one failed.
  */
-final class ServerAssignedMembership extends MembershipLife {
+final class ServerAssignedMembership extends Membership {
     static final int HIGHEST_VERSION = 1;
     static final int FIRST_VERSION_WITH_EXPRESSIONS = 1;
 
@@ -95,7 +95,7 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public void acceptSlots(int threshold) {
+    void acceptSlots(int threshold) {
         urgent |= threshold != slotThreshold && subscription.expression().isPresent();
         slotThreshold = threshold;
     }
@@ -103,7 +103,7 @@ final class ServerAssignedMembership extends MembershipLife {
     // ---- heartbeats
 
     @Override
-    public Optional<MemberCall> poll(long nowNs) {
+    Optional<MemberCall> poll(long nowNs) {
         checkAlive(nowNs);
         if (!sendsHeartbeats() || inFlight || paused(nowNs) || (!urgent && nowNs - nextHeartbeatNs < 0)) {
             return Optional.empty();
@@ -125,7 +125,7 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public long nextNs(long nowNs) {
+    long nextNs(long nowNs) {
         long staleNs = active() ? staleNs() : Long.MAX_VALUE;
         if (!sendsHeartbeats() || inFlight) {
             return staleNs;
@@ -175,7 +175,7 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public void onNoResponse(MemberCall call, long nowNs) {
+    void onNoResponse(MemberCall call, long nowNs) {
         inFlight = false;
         retry(nowNs);
     }
@@ -188,7 +188,7 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public void onResponse(MemberCall call, ApiMessage message, long nowNs) {
+    void onResponse(MemberCall call, ApiMessage message, long nowNs) {
         inFlight = false;
         ConsumerGroupHeartbeatResponseData response = (ConsumerGroupHeartbeatResponseData) message;
         ConsumerGroupHeartbeatRequestData request = (ConsumerGroupHeartbeatRequestData) call.request();
@@ -251,7 +251,7 @@ final class ServerAssignedMembership extends MembershipLife {
     private void onError(ConsumerGroupHeartbeatRequestData request, Errors error, String message, long nowNs) {
         switch (error) {
             case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE -> {
-                ownership.add(new MemberEvent.CoordinatorMoved());
+                ownership.add(MemberEvents::coordinatorMoved);
                 retry(nowNs);
             }
             case FENCED_MEMBER_EPOCH, UNKNOWN_MEMBER_ID -> onFenced(nowNs);
@@ -292,7 +292,7 @@ final class ServerAssignedMembership extends MembershipLife {
     // ---- assignment
 
     @Override
-    public void onTopics(Collection<KnownTopic> topics, long nowNs) {
+    void onTopics(Collection<KnownTopic> topics, long nowNs) {
         topics.stream()
                 .filter(topic -> !topic.id().equals(Uuid.ZERO_UUID))
                 .forEach(topic -> names.put(topic.id(), topic.name()));
@@ -303,17 +303,17 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public void onRoute(KnownTopic topic, long nowNs) {
+    void onRoute(KnownTopic topic, long nowNs) {
         onTopics(List.of(topic), nowNs);
     }
 
     @Override
-    public void onAllTopics(Collection<KnownTopic> topics, long nowNs) {
+    void onAllTopics(Collection<KnownTopic> topics, long nowNs) {
         onTopics(topics, nowNs);
     }
 
     @Override
-    public void onComputed(int round, Optional<Map<String, byte[]>> parts, long nowNs) {
+    void onComputed(int round, Optional<Map<String, byte[]>> parts, long nowNs) {
         throw new IllegalStateException("the coordinator computes the assignment in the consumer protocol");
     }
 
@@ -342,7 +342,8 @@ final class ServerAssignedMembership extends MembershipLife {
      */
     private void wantNames() {
         if (phase() == Phase.MEMBER && !unnamed.isEmpty()) {
-            ownership.add(new MemberEvent.WantTopics(Set.of(), Set.copyOf(unnamed.keySet())));
+            Set<Uuid> ids = Set.copyOf(unnamed.keySet());
+            ownership.add(to -> to.wantTopics(Set.of(), ids));
         }
     }
 
@@ -372,7 +373,7 @@ final class ServerAssignedMembership extends MembershipLife {
     }
 
     @Override
-    public MemberIdentity identity() {
+    MemberIdentity identity() {
         return epoch > 0 ? new MemberIdentity(memberId, epoch) : MemberIdentity.NONE;
     }
 }

@@ -17,7 +17,6 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -31,17 +30,27 @@ final class TopicLookup {
     private final ClusterClient cluster;
     private final Backoff backoff;
     private final Runnable wake;
+    private final Consumer<Collection<KnownTopic>> some;
+    private final Consumer<Collection<KnownTopic>> everything;
     private final Set<String> names = new HashSet<>();
     private final Set<Uuid> ids = new HashSet<>();
     private boolean all;
     private boolean inFlight;
-    private boolean paused;
-    private long notBeforeNs;
 
-    TopicLookup(ClusterClient cluster, Backoff backoff, Runnable wake) {
+    /**
+     * @param some receives the topics that were requested by name or id
+     * @param everything receives the list of all topics
+     */
+    TopicLookup(
+            ClusterClient cluster,
+            Runnable wake,
+            Consumer<Collection<KnownTopic>> some,
+            Consumer<Collection<KnownTopic>> everything) {
         this.cluster = cluster;
-        this.backoff = backoff;
+        this.backoff = cluster.newBackoff();
         this.wake = wake;
+        this.some = some;
+        this.everything = everything;
     }
 
     void want(Set<String> moreNames, Set<Uuid> moreIds) {
@@ -57,48 +66,39 @@ final class TopicLookup {
 
     long nextNs() {
         boolean wants = all || !names.isEmpty() || !ids.isEmpty();
-        return wants && !inFlight && paused ? notBeforeNs : Long.MAX_VALUE;
+        return wants && !inFlight ? backoff.endNs() : Long.MAX_VALUE;
     }
 
-    /**
-     * Performs the pending lookups, one request at a time.
-     *
-     * @param some receives the topics that were requested by name or id
-     * @param everything receives the list of all topics
-     */
-    void poll(
-            BrokerLink link,
-            long nowNs,
-            Consumer<Collection<KnownTopic>> some,
-            Consumer<Collection<KnownTopic>> everything) {
-        if (inFlight || (paused && nowNs - notBeforeNs < 0)) {
+    /** Performs the pending lookups, one request at a time. */
+    void poll(BrokerLink link, long nowNs) {
+        if (inFlight || backoff.remainingNs(nowNs) > 0) {
             return;
         }
         if (all) {
             all = false;
             send(link, new MetadataRequestData().setTopics(null), false, everything, this::wantAll);
         } else if (!names.isEmpty()) {
-            Set<String> wanted = Set.copyOf(names);
-            names.clear();
-            byName(link, wanted, some);
+            byName(link);
         } else if (!ids.isEmpty()) {
-            Set<Uuid> wanted = Set.copyOf(ids);
-            ids.clear();
-            byId(link, wanted, some);
+            byId(link);
         }
     }
 
-    private void byName(BrokerLink link, Set<String> wanted, Consumer<Collection<KnownTopic>> some) {
+    private void byName(BrokerLink link) {
+        Set<String> wanted = Set.copyOf(names);
+        names.clear();
         Map<String, KnownTopic> known = new LinkedHashMap<>();
         MetadataRequestData request = new MetadataRequestData();
         for (String name : wanted) {
             cluster.routing().topic(name).ifPresentOrElse(route -> known.put(name, known(route)), () -> request.topics()
                     .add(new MetadataRequestTopic().setName(name)));
         }
-        complete(link, request, known.values(), some, () -> want(wanted, Set.of()));
+        complete(link, request, known.values(), () -> want(wanted, Set.of()));
     }
 
-    private void byId(BrokerLink link, Set<Uuid> wanted, Consumer<Collection<KnownTopic>> some) {
+    private void byId(BrokerLink link) {
+        Set<Uuid> wanted = Set.copyOf(ids);
+        ids.clear();
         Map<Uuid, KnownTopic> known = new LinkedHashMap<>();
         cluster.routing().forEachTopic(route -> {
             if (wanted.contains(route.id())) {
@@ -108,7 +108,7 @@ final class TopicLookup {
         MetadataRequestData request = new MetadataRequestData();
         wanted.stream().filter(id -> !known.containsKey(id)).forEach(id -> request.topics()
                 .add(new MetadataRequestTopic().setName(null).setTopicId(id)));
-        complete(link, request, known.values(), some, () -> want(Set.of(), wanted));
+        complete(link, request, known.values(), () -> want(Set.of(), wanted));
     }
 
     static KnownTopic known(TopicRoute route) {
@@ -116,12 +116,7 @@ final class TopicLookup {
     }
 
     /** Requests the topics that are not already known, if there are any. */
-    private void complete(
-            BrokerLink link,
-            MetadataRequestData request,
-            Collection<KnownTopic> known,
-            Consumer<Collection<KnownTopic>> some,
-            Runnable again) {
+    private void complete(BrokerLink link, MetadataRequestData request, Collection<KnownTopic> known, Runnable again) {
         if (request.topics().isEmpty()) {
             some.accept(known);
             return;
@@ -142,22 +137,20 @@ final class TopicLookup {
             Consumer<Collection<KnownTopic>> taker,
             Runnable again) {
         inFlight = true;
-        short version = link.versions().version(ApiKeys.METADATA, METADATA_VERSIONS);
+
         request.setAllowAutoTopicCreation(false);
-        link.send(ApiKeys.METADATA.id, version, request, cluster.config().requestTimeout())
-                .whenComplete((response, failure) -> {
-                    inFlight = false;
-                    if (failure != null || (each && hasRetriableError((MetadataResponseData) response))) {
-                        paused = true;
-                        notBeforeNs = System.nanoTime() + backoff.nextNs();
-                        again.run();
-                    } else {
-                        paused = false;
-                        backoff.reset();
-                        taker.accept(topics((MetadataResponseData) response));
-                    }
-                    wake.run();
-                });
+        link.requestUpTo(METADATA_VERSIONS, request, MetadataResponseData.class).whenComplete((response, failure) -> {
+            inFlight = false;
+            if (failure != null || (each && hasRetriableError(response))) {
+                backoff.pause(System.nanoTime());
+                again.run();
+            } else {
+
+                backoff.reset();
+                taker.accept(topics(response));
+            }
+            wake.run();
+        });
     }
 
     private static boolean hasRetriableError(MetadataResponseData response) {

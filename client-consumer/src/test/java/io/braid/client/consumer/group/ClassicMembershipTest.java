@@ -81,7 +81,7 @@ class ClassicMembershipTest {
                 joins().protocols().find(assignor).metadata(), Optional.empty());
     }
 
-    private List<MemberEvent> joined(int generation, String leader, JoinGroupResponseMember... members) {
+    private List<Event> joined(int generation, String leader, JoinGroupResponseMember... members) {
         member.onResponse(
                 call,
                 new JoinGroupResponseData()
@@ -91,10 +91,10 @@ class ClassicMembershipTest {
                         .setProtocolName(assignor)
                         .setMembers(List.of(members)),
                 nowNs);
-        return member.takeEvents();
+        return Event.takeFrom(member);
     }
 
-    private List<MemberEvent> rejected(Errors error) {
+    private List<Event> rejected(Errors error) {
         Object response =
                 switch (call.key()) {
                     case JOIN_GROUP ->
@@ -103,16 +103,16 @@ class ClassicMembershipTest {
                     default -> new HeartbeatResponseData().setErrorCode(error.code());
                 };
         member.onResponse(call, (ApiMessage) response, nowNs);
-        return member.takeEvents();
+        return Event.takeFrom(member);
     }
 
-    private List<MemberEvent> assigned(int... partitions) {
+    private List<Event> assigned(int... partitions) {
         List<TopicPartition> list = List.copyOf(of(partitions).toTopicPartitions());
         member.onResponse(
                 call,
                 new SyncGroupResponseData().setAssignment(ConsumerProtocolCodec.assignment(new Assignment(list))),
                 nowNs);
-        return member.takeEvents();
+        return Event.takeFrom(member);
     }
 
     /** Makes the member a follower in generation 1 with the given partitions. */
@@ -167,12 +167,12 @@ class ClassicMembershipTest {
         member.subscribe(topics("t"), nowNs);
         joins();
         assertThat(joined(1, "me", with("me", "t"), with("you", "t")))
-                .containsExactly(new MemberEvent.WantTopics(Set.of("t"), Set.of()));
+                .containsExactly(new Event.WantTopics(Set.of("t"), Set.of()));
         assertThat(member.poll(nowNs)).isEmpty();
         member.onRoute(new KnownTopic("t", Uuid.ZERO_UUID, 3), nowNs); // a single route does not complete the lookup
-        assertThat(member.takeEvents()).isEmpty();
+        assertThat(Event.takeFrom(member)).isEmpty();
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 4)), nowNs);
-        MemberEvent.Compute compute = (MemberEvent.Compute) member.takeEvents().get(0);
+        Event.Compute compute = (Event.Compute) Event.takeFrom(member).get(0);
         Map<String, byte[]> parts = compute.parts().get();
         member.onComputed(compute.round(), Optional.of(parts), nowNs);
 
@@ -204,9 +204,9 @@ class ClassicMembershipTest {
         joins();
         joined(1, "me", with("me", "t"));
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 4)), nowNs);
-        MemberEvent.Compute compute = (MemberEvent.Compute) member.takeEvents().get(0);
+        Event.Compute compute = (Event.Compute) Event.takeFrom(member).get(0);
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 5)), nowNs);
-        assertThat(member.takeEvents()).isEmpty();
+        assertThat(Event.takeFrom(member)).isEmpty();
         member.onComputed(compute.round(), Optional.of(compute.parts().get()), nowNs);
         sends(ApiKeys.SYNC_GROUP, SyncGroupRequestData.class);
         assigned(0, 1, 2, 3);
@@ -220,14 +220,14 @@ class ClassicMembershipTest {
         joins();
         joined(1, "me", with("me", "t"));
         member.onTopics(List.of(), nowNs);
-        MemberEvent.Compute compute = (MemberEvent.Compute) member.takeEvents().get(0);
+        Event.Compute compute = (Event.Compute) Event.takeFrom(member).get(0);
         member.onComputed(compute.round(), Optional.of(compute.parts().get()), nowNs);
         sends(ApiKeys.SYNC_GROUP, SyncGroupRequestData.class);
         assigned();
         member.onRoute(new KnownTopic("t", Uuid.ZERO_UUID, 4), nowNs);
         assertThat(member.nextNs(nowNs)).isLessThanOrEqualTo(nowNs);
         member.poll(nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.WantTopics(Set.of("t"), Set.of()));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.WantTopics(Set.of("t"), Set.of()));
     }
 
     @Test
@@ -238,7 +238,7 @@ class ClassicMembershipTest {
         member.alive(nowNs);
         sends(ApiKeys.HEARTBEAT, HeartbeatRequestData.class);
         member.onResponse(call, new HeartbeatResponseData(), nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.WantTopics(Set.of("t"), Set.of()));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.WantTopics(Set.of("t"), Set.of()));
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 4)), nowNs);
         assertThat(member.state()).as("no change").isEqualTo(MemberState.STABLE);
         member.onTopics(List.of(new KnownTopic("t", Uuid.ZERO_UUID, 5)), nowNs);
@@ -250,7 +250,7 @@ class ClassicMembershipTest {
     void patternIsResolvedBeforeJoining() {
         member.subscribe(matching("t.?"), nowNs);
         assertThat(member.poll(nowNs)).isEmpty();
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.WantAllTopics());
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.WantAllTopics());
         List<KnownTopic> all = List.of(
                 new KnownTopic("t", Uuid.ZERO_UUID, 1),
                 new KnownTopic("tu", Uuid.ZERO_UUID, 1),
@@ -275,9 +275,9 @@ class ClassicMembershipTest {
         joined(2, "other");
         sends(ApiKeys.SYNC_GROUP, SyncGroupRequestData.class);
 
-        assertThat(assigned(1)).containsExactly(new MemberEvent.Revoke(1, of(0)));
+        assertThat(assigned(1)).containsExactly(new Event.Revoke(1, of(0)));
         member.onRevoked(1, nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(PartitionSet.EMPTY, of(1)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Assign(PartitionSet.EMPTY, of(1)));
         assertThat(joinsWith().ownedPartitions())
                 .as("rejoins so that the revoked partitions are reassigned")
                 .hasSize(1);
@@ -288,7 +288,7 @@ class ClassicMembershipTest {
         eager();
         settle(0, 1);
         beats();
-        assertThat(rejected(Errors.REBALANCE_IN_PROGRESS)).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
+        assertThat(rejected(Errors.REBALANCE_IN_PROGRESS)).containsExactly(new Event.Revoke(1, of(0, 1)));
         beats();
         assertThat(rejected(Errors.REBALANCE_IN_PROGRESS))
                 .as("keeps sending heartbeats")
@@ -298,7 +298,7 @@ class ClassicMembershipTest {
         joins();
         joined(2, "other");
         sends(ApiKeys.SYNC_GROUP, SyncGroupRequestData.class);
-        assertThat(assigned(1)).containsExactly(new MemberEvent.Assign(of(1), of(1)));
+        assertThat(assigned(1)).containsExactly(new Event.Assign(of(1), of(1)));
     }
 
     @Test
@@ -319,7 +319,7 @@ class ClassicMembershipTest {
     void unsubscribedTopicsAreRevokedFirst() {
         settle(0);
         member.subscribe(topics("u"), nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(1, of(0)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Revoke(1, of(0)));
         member.onRevoked(1, nowNs);
 
         assertThat(joinsWith().topics()).containsExactly("u");
@@ -334,7 +334,7 @@ class ClassicMembershipTest {
     void removedMemberLosesEverythingAndRejoins(Errors error) {
         settle(0, 1);
         beats();
-        assertThat(rejected(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
+        assertThat(rejected(error)).containsExactly(new Event.Lose(of(0, 1)));
         nowNs = member.nextNs(nowNs);
 
         JoinGroupRequestData request = joins();
@@ -359,7 +359,7 @@ class ClassicMembershipTest {
         member.subscribe(topics("t"), nowNs);
         joins();
 
-        assertThat(rejected(error)).singleElement().isInstanceOf(MemberEvent.Fail.class);
+        assertThat(rejected(error)).singleElement().isInstanceOf(Event.Fail.class);
         assertThat(member.poll(nowNs + 1000 * SECOND)).isEmpty();
     }
 
@@ -367,7 +367,7 @@ class ClassicMembershipTest {
     void lostCoordinatorIsRetriedWithoutLosingPartitions() {
         settle(0);
         beats();
-        assertThat(rejected(Errors.NOT_COORDINATOR)).containsExactly(new MemberEvent.CoordinatorMoved());
+        assertThat(rejected(Errors.NOT_COORDINATOR)).containsExactly(new Event.CoordinatorMoved());
         assertThat(member.poll(nowNs)).as("during the backoff").isEmpty();
         nowNs = member.nextNs(nowNs);
         sends(ApiKeys.HEARTBEAT, HeartbeatRequestData.class);
@@ -387,18 +387,18 @@ class ClassicMembershipTest {
         joins();
         MemberCall join = call;
         member.leave(nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(1, of(0)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Revoke(1, of(0)));
         member.onRevoked(1, nowNs);
 
         LeaveGroupRequestData request = sends(ApiKeys.LEAVE_GROUP, LeaveGroupRequestData.class);
         assertThat(request.members()).extracting(m -> m.memberId()).containsExactly("me");
         member.onResponse(join, new JoinGroupResponseData().setMemberId("me").setLeader("me"), nowNs);
-        assertThat(member.takeEvents()).as("a late response is ignored").isEmpty();
+        assertThat(Event.takeFrom(member)).as("a late response is ignored").isEmpty();
         member.onNoResponse(call, nowNs);
         nowNs = member.nextNs(nowNs);
         sends(ApiKeys.LEAVE_GROUP, LeaveGroupRequestData.class);
         member.onResponse(call, new LeaveGroupResponseData(), nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Left());
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Left());
     }
 
     @Test
@@ -407,9 +407,9 @@ class ClassicMembershipTest {
                 b -> b.classicAssignors(ClassicAssignor.COOPERATIVE_STICKY).instanceId("one"));
         settle(0);
         member.leave(nowNs);
-        member.takeEvents();
+        Event.takeFrom(member);
         member.onRevoked(1, nowNs);
 
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Left());
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Left());
     }
 }

@@ -29,8 +29,8 @@ class GroupOffsetsTest {
                     .submit(() -> {
                         Coordinator coordinator =
                                 new Coordinator(cluster, Coordinator.Kind.GROUP, "g", backoff, () -> {}, fatal -> {});
-                        GroupOffsets offsets = new GroupOffsets(
-                                cluster, config, () -> MemberIdentity.NONE, coordinator, () -> backoff, () -> {});
+                        GroupOffsets offsets =
+                                new GroupOffsets(cluster, config, () -> MemberIdentity.NONE, coordinator, () -> {});
                         var unused = offsets.commit(
                                 Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(1)), Matches.NONE);
                         return offsets.nextNs(nowNs);

@@ -50,14 +50,14 @@ class ServerAssignedMembershipTest {
         return (ConsumerGroupHeartbeatRequestData) call.request();
     }
 
-    private List<MemberEvent> notified(int epoch, Integer... partitions) {
+    private List<Event> notified(int epoch, Integer... partitions) {
         ConsumerGroupHeartbeatResponseData response = respond(epoch);
         response.setAssignment(new ConsumerGroupHeartbeatResponseData.Assignment()
                 .setTopicPartitions(List.of(new ConsumerGroupHeartbeatResponseData.TopicPartitions()
                         .setTopicId(ID)
                         .setPartitions(List.of(partitions)))));
         member.onResponse(call, response, nowNs);
-        return member.takeEvents();
+        return Event.takeFrom(member);
     }
 
     private static ConsumerGroupHeartbeatResponseData respond(int epoch) {
@@ -67,9 +67,9 @@ class ServerAssignedMembershipTest {
                 .setHeartbeatIntervalMs(INTERVAL_MS);
     }
 
-    private List<MemberEvent> reportedError(Errors error) {
+    private List<Event> reportedError(Errors error) {
         member.onResponse(call, new ConsumerGroupHeartbeatResponseData().setErrorCode(error.code()), nowNs);
-        return member.takeEvents();
+        return Event.takeFrom(member);
     }
 
     private void know() {
@@ -86,7 +86,7 @@ class ServerAssignedMembershipTest {
             sends();
             member.onResponse(call, respond(1), nowNs);
         }
-        assertThat(member.takeEvents()).isEmpty();
+        assertThat(Event.takeFrom(member)).isEmpty();
         assertThat(member.state()).isEqualTo(MemberState.STABLE);
     }
 
@@ -166,7 +166,7 @@ class ServerAssignedMembershipTest {
         know();
         sends();
 
-        assertThat(notified(1)).containsExactly(new MemberEvent.Assign(PartitionSet.EMPTY, PartitionSet.EMPTY));
+        assertThat(notified(1)).containsExactly(new Event.Assign(PartitionSet.EMPTY, PartitionSet.EMPTY));
         assertThat(member.identity()).isEqualTo(new MemberIdentity("me", 1));
     }
 
@@ -178,7 +178,7 @@ class ServerAssignedMembershipTest {
         know();
         sends();
 
-        assertThat(notified(1, 0, 1)).containsExactly(new MemberEvent.Assign(of(0, 1), of(0, 1)));
+        assertThat(notified(1, 0, 1)).containsExactly(new Event.Assign(of(0, 1), of(0, 1)));
         assertThat(sends().topicPartitions())
                 .isEqualTo(List.of(new ConsumerGroupHeartbeatRequestData.TopicPartitions()
                         .setTopicId(ID)
@@ -190,7 +190,7 @@ class ServerAssignedMembershipTest {
         joined(0, 1);
         later(5);
         sends();
-        assertThat(notified(2, 1, 2)).containsExactly(new MemberEvent.Revoke(1, of(0)));
+        assertThat(notified(2, 1, 2)).containsExactly(new Event.Revoke(1, of(0)));
         assertThat(member.owned()).as("until the revocation completes").isEqualTo(of(0, 1));
         assertThat(member.state()).isEqualTo(MemberState.REVOKING);
         later(5);
@@ -199,7 +199,7 @@ class ServerAssignedMembershipTest {
 
         member.onRevoked(1, nowNs);
 
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(of(2), of(1, 2)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Assign(of(2), of(1, 2)));
         assertThat(sends().topicPartitions().get(0).partitions()).containsExactly(1, 2);
     }
 
@@ -214,11 +214,11 @@ class ServerAssignedMembershipTest {
         assertThat(notified(3, 5)).as("during the revocation").isEmpty();
 
         member.onRevoked(1, nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(2, of(1)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Revoke(2, of(1)));
         member.onRevoked(1, nowNs);
-        assertThat(member.takeEvents()).as("an obsolete revocation").isEmpty();
+        assertThat(Event.takeFrom(member)).as("an obsolete revocation").isEmpty();
         member.onRevoked(2, nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(of(5), of(5)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Assign(of(5), of(5)));
     }
 
     @Test
@@ -236,14 +236,13 @@ class ServerAssignedMembershipTest {
                                 .setTopicId(OTHER_ID)
                                 .setPartitions(List.of(3)))));
         member.onResponse(call, response, nowNs);
-        assertThat(member.takeEvents())
-                .containsExactly(
-                        new MemberEvent.WantTopics(Set.of(), Set.of(OTHER_ID)), new MemberEvent.Assign(of(0), of(0)));
+        assertThat(Event.takeFrom(member))
+                .containsExactly(new Event.WantTopics(Set.of(), Set.of(OTHER_ID)), new Event.Assign(of(0), of(0)));
 
         member.onTopics(List.of(new KnownTopic("u", OTHER_ID, 4)), nowNs);
 
         PartitionSet added = PartitionSet.range("u", OTHER_ID, 3, 4);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(added, of(0).union(added)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Assign(added, of(0).union(added)));
     }
 
     @Test
@@ -269,7 +268,7 @@ class ServerAssignedMembershipTest {
         AssignmentRanges.add(response, Map.of(ID, RangeSet.range(0, partitions)));
         member.onResponse(call, response, nowNs);
         PartitionSet all = PartitionSet.range("t", ID, 0, partitions);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Assign(all, all));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Assign(all, all));
     }
 
     @Test
@@ -297,9 +296,9 @@ class ServerAssignedMembershipTest {
         sends();
         member.onResponse(call, respond(1).setErrorCode(error.code()), nowNs);
 
-        assertThat(member.takeEvents()).isEmpty();
+        assertThat(Event.takeFrom(member)).isEmpty();
         assertThat(sends().topicPartitions().get(0).partitions()).hasSize(5000);
-        assertThat(reportedError(Errors.FENCED_MEMBER_EPOCH)).singleElement().isInstanceOf(MemberEvent.Lose.class);
+        assertThat(reportedError(Errors.FENCED_MEMBER_EPOCH)).singleElement().isInstanceOf(Event.Lose.class);
     }
 
     @Test
@@ -309,9 +308,9 @@ class ServerAssignedMembershipTest {
         member.onResponse(call, respond(1), nowNs);
 
         assertThat(member.poll(nowNs)).isEmpty();
-        assertThat(member.takeEvents())
+        assertThat(Event.takeFrom(member))
                 .last()
-                .isInstanceOf(MemberEvent.Fail.class)
+                .isInstanceOf(Event.Fail.class)
                 .asString()
                 .contains("upgrade the brokers");
     }
@@ -327,7 +326,7 @@ class ServerAssignedMembershipTest {
         later(5);
         sends();
 
-        assertThat(reportedError(error)).containsExactly(new MemberEvent.Lose(of(0, 1)));
+        assertThat(reportedError(error)).containsExactly(new Event.Lose(of(0, 1)));
         assertThat(member.identity()).isEqualTo(MemberIdentity.NONE);
         ConsumerGroupHeartbeatRequestData request = sends();
         assertThat(request.memberEpoch()).isZero();
@@ -343,12 +342,12 @@ class ServerAssignedMembershipTest {
         notified(2, 1);
         later(5);
         sends();
-        assertThat(reportedError(Errors.FENCED_MEMBER_EPOCH)).containsExactly(new MemberEvent.Lose(of(0, 1)));
+        assertThat(reportedError(Errors.FENCED_MEMBER_EPOCH)).containsExactly(new Event.Lose(of(0, 1)));
         sends();
         notified(1, 7);
         member.onRevoked(1, nowNs);
 
-        assertThat(member.takeEvents()).isEmpty();
+        assertThat(Event.takeFrom(member)).isEmpty();
         assertThat(member.owned()).isEqualTo(of(7));
     }
 
@@ -362,7 +361,7 @@ class ServerAssignedMembershipTest {
         sends();
 
         boolean moved = error != Errors.COORDINATOR_LOAD_IN_PROGRESS;
-        assertThat(reportedError(error)).isEqualTo(moved ? List.of(new MemberEvent.CoordinatorMoved()) : List.of());
+        assertThat(reportedError(error)).isEqualTo(moved ? List.of(new Event.CoordinatorMoved()) : List.of());
         assertThat(member.poll(nowNs)).as("during the backoff").isEmpty();
         nowNs = member.nextNs(nowNs);
         ConsumerGroupHeartbeatRequestData request = sends();
@@ -395,7 +394,7 @@ class ServerAssignedMembershipTest {
         later(1);
         sends();
 
-        assertThat(reportedError(Errors.UNRELEASED_INSTANCE_ID)).singleElement().isInstanceOf(MemberEvent.Fail.class);
+        assertThat(reportedError(Errors.UNRELEASED_INSTANCE_ID)).singleElement().isInstanceOf(Event.Fail.class);
         assertThat(member.state()).isEqualTo(MemberState.ENDED);
         assertThat(member.nextNs(nowNs)).isEqualTo(Long.MAX_VALUE);
     }
@@ -417,10 +416,10 @@ class ServerAssignedMembershipTest {
         joined(0);
         later(5);
         sends();
-        List<MemberEvent> events = reportedError(error);
+        List<Event> events = reportedError(error);
 
-        assertThat(events.get(0)).isEqualTo(new MemberEvent.Lose(of(0)));
-        assertThat(((MemberEvent.Fail) events.get(1)).fatal())
+        assertThat(events.get(0)).isEqualTo(new Event.Lose(of(0)));
+        assertThat(((Event.Fail) events.get(1)).fatal())
                 .isInstanceOf(error.exception().getClass());
         assertThat(member.poll(nowNs + 100 * SECOND)).isEmpty();
     }
@@ -431,7 +430,7 @@ class ServerAssignedMembershipTest {
     void leavesAfterRevokingEverything() {
         joined(0, 1);
         member.leave(nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Revoke(1, of(0, 1)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Revoke(1, of(0, 1)));
         assertThat(member.poll(nowNs)).as("not until the revocation completes").isEmpty();
         member.onRevoked(1, nowNs);
 
@@ -441,7 +440,7 @@ class ServerAssignedMembershipTest {
                         .setMemberId("me")
                         .setMemberEpoch(-1));
         member.onResponse(call, respond(-1), nowNs);
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Left());
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Left());
         assertThat(member.state()).isEqualTo(MemberState.ENDED);
     }
 
@@ -463,7 +462,7 @@ class ServerAssignedMembershipTest {
         member.leave(nowNs);
         sends();
 
-        assertThat(reportedError(error)).containsExactly(new MemberEvent.Left());
+        assertThat(reportedError(error)).containsExactly(new Event.Left());
     }
 
     @Test
@@ -487,7 +486,7 @@ class ServerAssignedMembershipTest {
         member.subscribe(Subscription.to(Set.of("t")), nowNs);
         sends();
         member.leave(nowNs);
-        assertThat(member.takeEvents()).isEmpty();
+        assertThat(Event.takeFrom(member)).isEmpty();
         assertThat(notified(1, 0)).as("ignores the assignment").isEmpty();
 
         assertThat(sends().memberEpoch()).isEqualTo(-1);
@@ -505,7 +504,7 @@ class ServerAssignedMembershipTest {
             member.onResponse(call, respond(member.state() == MemberState.STABLE ? 1 : -1), nowNs);
             nowNs = Math.min(member.nextNs(nowNs), nowNs + 5 * SECOND);
         }
-        assertThat(member.takeEvents()).containsExactly(new MemberEvent.Lose(of(0)));
+        assertThat(Event.takeFrom(member)).containsExactly(new Event.Lose(of(0)));
         assertThat(member.state()).isEqualTo(MemberState.STALE);
         assertThat(member.poll(nowNs + 1000 * SECOND)).isEqualTo(none);
 
