@@ -4,13 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Sends a request to every broker and merges the responses. Stateless.
+ * Sends a request to every broker and merges the responses. Never retries: if one broker fails, the entire request fails
+ * and the client retries. Stateless.
  *
  * @param <R> the response type
  */
@@ -63,18 +63,6 @@ final class BroadcastRouting<R extends ApiMessage> implements Routing {
     /** Never retries, because a retry would go to all brokers and duplicate the responses already received. */
     @Override
     public Classification unsent(short version, ApiMessage part) {
-        return Classification.settled(unserved(version, part));
-    }
-
-    /** Never retries: if one broker fails, the entire request fails and the client retries. */
-    @Override
-    public Classification classify(
-            ClusterMap map, short version, ApiMessage part, ApiMessage response, BooleanSupplier early) {
-        return Classification.settled(response);
-    }
-
-    @Override
-    public Classification lost(ClusterMap map, short version, ApiMessage part) {
         return Classification.settled(unserved(version, part));
     }
 

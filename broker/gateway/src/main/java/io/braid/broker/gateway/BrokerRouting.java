@@ -1,8 +1,6 @@
 package io.braid.broker.gateway;
 
-import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -30,21 +28,5 @@ final class BrokerRouting implements Routing {
     @Override
     public ApiMessage unserved(short version, ApiMessage part) {
         return failure.of(version, part, Errors.REQUEST_TIMED_OUT);
-    }
-
-    @Override
-    public Classification classify(
-            ClusterMap map, short version, ApiMessage part, ApiMessage response, BooleanSupplier early) {
-        return Classification.settled(response);
-    }
-
-    @Override
-    public Classification lost(ClusterMap map, short version, ApiMessage part) {
-        return Classification.settled(failure.of(version, part, Errors.REQUEST_TIMED_OUT));
-    }
-
-    @Override
-    public ApiMessage join(short version, List<ApiMessage> responses) {
-        return responses.get(0);
     }
 }

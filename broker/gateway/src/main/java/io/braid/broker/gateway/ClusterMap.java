@@ -7,7 +7,9 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A lookup of the leaders and coordinators in one metadata image, called "the map" in this package. Immutable.
@@ -15,6 +17,12 @@ import org.apache.kafka.common.Uuid;
  * @param self this broker, which also responds for resources that do not exist
  */
 record ClusterMap(ClusterImage image, int self) {
+    private static final Set<Errors> LEADER_MOVED = Set.of(
+            Errors.NOT_LEADER_OR_FOLLOWER,
+            Errors.LEADER_NOT_AVAILABLE,
+            Errors.FENCED_LEADER_EPOCH,
+            Errors.UNKNOWN_LEADER_EPOCH,
+            Errors.REPLICA_NOT_AVAILABLE);
 
     /** Returns a topic by name, or by id if the name is empty. */
     Optional<TopicImage> topic(String name, Uuid id) {
@@ -27,6 +35,12 @@ record ClusterMap(ClusterImage image, int self) {
                 && topic(name, id)
                         .filter(topic -> partition < topic.partitionCount())
                         .isPresent();
+    }
+
+    /** Returns whether an error means that another broker leads a partition, or that the responding broker's metadata lags. */
+    boolean hasMoved(String name, Uuid id, int partition, Errors error) {
+        boolean unknown = error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.UNKNOWN_TOPIC_ID;
+        return LEADER_MOVED.contains(error) || (unknown && has(name, id, partition));
     }
 
     /** Returns the leader of a partition, or {@link Routing#NO_BROKER} if it has none. */

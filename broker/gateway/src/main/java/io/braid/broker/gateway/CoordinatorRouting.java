@@ -1,7 +1,6 @@
 package io.braid.broker.gateway;
 
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -99,10 +98,5 @@ final class CoordinatorRouting<Q extends ApiMessage, R extends ApiMessage> imple
     @Override
     public Classification lost(ClusterMap map, short version, ApiMessage part) {
         return Classification.retriable(part, failure.of(version, part, kind.lost()));
-    }
-
-    @Override
-    public ApiMessage join(short version, List<ApiMessage> responses) {
-        return responses.get(0);
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.gateway;
 
 import io.braid.broker.peer.ClientResponse;
 import io.braid.protocol.network.LeasedResponse;
+import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -45,6 +46,13 @@ record ForwardResult(Result result, Optional<ApiMessage> response, int muteMs, S
 
     static ForwardResult closed(String reason) {
         return new ForwardResult(Result.CLOSED, Optional.empty(), 0, reason, 0);
+    }
+
+    /** Makes the client's next requests wait for at least {@link #muteMs}. */
+    void mute(RequestContext request) {
+        if (muteMs > request.muteMs()) {
+            request.muteAfterResponse(muteMs);
+        }
     }
 
     /** Converts another broker's response. */

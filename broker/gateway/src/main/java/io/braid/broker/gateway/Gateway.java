@@ -160,9 +160,7 @@ public final class Gateway implements RequestHandler, AutoCloseable {
      */
     public void forward(RequestContext request, int broker) {
         client(request.connection()).sendTo(broker, request, request.body(), () -> true, served -> {
-            if (served.muteMs() > request.muteMs()) {
-                request.muteAfterResponse(served.muteMs());
-            }
+            served.mute(request);
             served.response()
                     .ifPresentOrElse(
                             request::reply,

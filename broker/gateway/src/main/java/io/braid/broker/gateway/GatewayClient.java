@@ -256,30 +256,28 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
             if (part instanceof ProduceRequestData) {
                 backpressure.onServed(served.muteMs());
             }
-            if (served.muteMs() > pending.context.muteMs()) {
-                pending.context.muteAfterResponse(served.muteMs());
-            }
-            switch (served.result()) {
-                case UNSENT -> pipeline.onUnsent(forwarded, part, runtime().monotonicMs());
-                case LOST -> pipeline.onLost(forwarded, part, runtime().monotonicMs());
-                case CLOSED -> {
-                    if (part instanceof ProduceRequestData && broker != gateway.brokerId()) {
-                        // That broker is cut off from the cluster, but this one is not.
-                        pipeline.onLost(forwarded, part, runtime().monotonicMs());
-                        return;
-                    }
-                    if (!pending.ended) {
-                        pending.ended = true;
-                        pending.context.close(served.reason());
-                    }
-                    pipeline.onResponse(
-                            forwarded, part, Optional.empty(), runtime().monotonicMs());
-                }
-                default ->
-                    pipeline.onResponse(
-                            forwarded, part, served.response(), runtime().monotonicMs());
-            }
+            served.mute(pending.context);
+            onServed(forwarded, broker, part, served);
         });
+    }
+
+    private void onServed(
+            ForwardedRequest<PendingRequest> forwarded, int broker, ApiMessage part, ForwardResult served) {
+        PendingRequest pending = forwarded.request();
+        boolean closes = served.result() == Result.CLOSED;
+        // Another broker closes a producer's connection if it is cut off from the cluster, but this one is not.
+        boolean cutOff = closes && part instanceof ProduceRequestData && broker != gateway.brokerId();
+        if (served.result() == Result.UNSENT) {
+            pipeline.onUnsent(forwarded, part, runtime().monotonicMs());
+        } else if (served.result() == Result.LOST || cutOff) {
+            pipeline.onLost(forwarded, part, runtime().monotonicMs());
+        } else {
+            if (closes && !pending.ended) {
+                pending.ended = true;
+                pending.context.close(served.reason());
+            }
+            pipeline.onResponse(forwarded, part, served.response(), runtime().monotonicMs());
+        }
     }
 
     @Override

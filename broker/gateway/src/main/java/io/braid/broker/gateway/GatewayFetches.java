@@ -165,9 +165,7 @@ final class GatewayFetches {
 
         private void onServed(int broker, ForwardResult served) {
             inFlight.remove(broker);
-            if (served.muteMs() > context.muteMs()) {
-                context.muteAfterResponse(served.muteMs());
-            }
+            served.mute(context);
             if (served.result() == Result.RESPONDED) {
                 fetchSession.onResponse(client.map(), broker, (FetchResponseData)
                         served.response().orElseThrow());

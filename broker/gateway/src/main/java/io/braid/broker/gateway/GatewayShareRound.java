@@ -61,7 +61,7 @@ final class GatewayShareRound {
         acknowledgements.split().forEach((broker, batches) -> {
             unfinished++;
             acknowledgements.send(broker, batches, result -> {
-                mute(result);
+                result.mute(request.context());
                 acknowledgements.report(batches.keySet(), result, response);
                 onPartFinished();
             });
@@ -181,7 +181,7 @@ final class GatewayShareRound {
     }
 
     private boolean merge(LeaderShareSession leader, ForwardResult result) {
-        mute(result);
+        result.mute(request.context());
         var data = (ShareFetchResponseData) result.response()
                 .orElseGet(() -> new ShareFetchResponseData().setErrorCode(Errors.SHARE_SESSION_NOT_FOUND.code()));
         response.throttleAtLeast(data.throttleTimeMs());
@@ -214,11 +214,6 @@ final class GatewayShareRound {
     private boolean isMisrouted(QueueId id, Errors error) {
         boolean unknown = error == Errors.UNKNOWN_TOPIC_ID || error == Errors.UNKNOWN_TOPIC_OR_PARTITION;
         return PartitionLeaderHints.isStale(error) || (unknown && leaders.map().has("", id.topicId(), id.partition()));
-    }
-
-    private void mute(ForwardResult result) {
-        request.context()
-                .muteAfterResponse(Math.max(result.muteMs(), request.context().muteMs()));
     }
 
     private void endFetch() {

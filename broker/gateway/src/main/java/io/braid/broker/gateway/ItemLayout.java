@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The way in which a message stores its items.
@@ -33,24 +34,36 @@ record ItemLayout<M, T>(Function<M, List<RoutedItem<T>>> read, BiConsumer<M, Lis
             Function<String, G> newTopic,
             Function<G, Collection<T>> partitions,
             ToIntFunction<T> index) {
+        return byTopic(topics, name, topic -> Uuid.ZERO_UUID, key -> newTopic.apply(key.name()), partitions, index);
+    }
+
+    /** Like the other method, for topics that have a name or an id. */
+    static <M, G, T> ItemLayout<M, T> byTopic(
+            Function<M, Collection<G>> topics,
+            Function<G, String> name,
+            Function<G, Uuid> id,
+            Function<RoutedItem.Key, G> newTopic,
+            Function<G, Collection<T>> partitions,
+            ToIntFunction<T> index) {
         return new ItemLayout<>(
                 message -> {
-                    List<RoutedItem<T>> rows = new ArrayList<>();
+                    List<RoutedItem<T>> rows =
+                            new ArrayList<>(topics.apply(message).size());
                     for (G topic : topics.apply(message)) {
                         for (T partition : partitions.apply(topic)) {
-                            rows.add(RoutedItem.of(name.apply(topic), index.applyAsInt(partition), partition));
+                            rows.add(new RoutedItem<>(
+                                    name.apply(topic), id.apply(topic), index.applyAsInt(partition), partition));
                         }
                     }
                     return rows;
                 },
                 (message, rows) -> {
-                    Map<String, G> byName = new LinkedHashMap<>();
+                    Map<RoutedItem.Key, G> found = new LinkedHashMap<>();
                     for (RoutedItem<T> row : rows) {
-                        partitions
-                                .apply(byName.computeIfAbsent(row.name(), newTopic))
-                                .add(row.data());
+                        G topic = found.computeIfAbsent(new RoutedItem.Key(row.name(), row.topicId(), 0), newTopic);
+                        partitions.apply(topic).add(row.data());
                     }
-                    topics.apply(message).addAll(byName.values());
+                    topics.apply(message).addAll(found.values());
                 });
     }
 

@@ -2,7 +2,6 @@ package io.braid.broker.gateway;
 
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -23,13 +22,38 @@ final class ProduceRouting
         extends SplitRouting<ProduceRequestData, PartitionProduceData, ProduceResponseData, PartitionProduceResponse> {
     private static final short ACKS_ALL = -1;
 
-    ProduceRouting() {
-        super(RouteKind.LEADER);
-    }
+    private static final Request<ProduceRequestData, PartitionProduceData> REQUESTS = Request.writing(
+            ItemLayout.byTopic(
+                    ProduceRequestData::topicData,
+                    TopicProduceData::name,
+                    TopicProduceData::topicId,
+                    key -> new TopicProduceData().setName(key.name()).setTopicId(key.topicId()),
+                    TopicProduceData::partitionData,
+                    PartitionProduceData::index),
+            original -> new ProduceRequestData()
+                    .setAcks(original.acks())
+                    .setTimeoutMs(original.timeoutMs())
+                    .setTransactionalId(original.transactionalId()));
+    private static final Response<ProduceResponseData, PartitionProduceResponse> RESPONSES = new Response<>(
+            ItemLayout.byTopic(
+                    ProduceResponseData::responses,
+                    TopicProduceResponse::name,
+                    TopicProduceResponse::topicId,
+                    key -> new TopicProduceResponse().setName(key.name()).setTopicId(key.topicId()),
+                    TopicProduceResponse::partitionResponses,
+                    PartitionProduceResponse::index),
+            throttleMs -> new ProduceResponseData().setThrottleTimeMs(throttleMs),
+            ProduceResponseData::throttleTimeMs,
+            PartitionProduceResponse::errorCode,
+            (row, error) -> new PartitionProduceResponse()
+                    .setIndex(row.partition())
+                    .setErrorCode(error)
+                    .setBaseOffset(-1)
+                    .setLogAppendTimeMs(-1)
+                    .setLogStartOffset(-1));
 
-    @Override
-    boolean writes() {
-        return true;
+    ProduceRouting() {
+        super(RouteKind.LEADER, REQUESTS, RESPONSES);
     }
 
     /**
@@ -47,79 +71,9 @@ final class ProduceRouting
     }
 
     @Override
-    List<RoutedItem<PartitionProduceData>> requestItems(ProduceRequestData request) {
-        List<RoutedItem<PartitionProduceData>> rows =
-                new ArrayList<>(request.topicData().size());
-        for (TopicProduceData topic : request.topicData()) {
-            for (PartitionProduceData partition : topic.partitionData()) {
-                rows.add(new RoutedItem<>(topic.name(), topic.topicId(), partition.index(), partition));
-            }
-        }
-        return rows;
-    }
-
-    @Override
-    ProduceRequestData request(
-            ClusterMap map, ProduceRequestData original, List<RoutedItem<PartitionProduceData>> rows) {
-        ProduceRequestData request = new ProduceRequestData()
-                .setAcks(original.acks())
-                .setTimeoutMs(original.timeoutMs())
-                .setTransactionalId(original.transactionalId());
-        for (RoutedItem<PartitionProduceData> row : rows) {
-            TopicProduceData topic = request.topicData().find(row.name(), row.topicId());
-            if (topic == null) {
-                topic = new TopicProduceData().setName(row.name()).setTopicId(row.topicId());
-                request.topicData().add(topic);
-            }
-            topic.partitionData().add(row.data());
-        }
-        return request;
-    }
-
-    @Override
-    List<RoutedItem<PartitionProduceResponse>> responseItems(ProduceResponseData response) {
-        List<RoutedItem<PartitionProduceResponse>> rows =
-                new ArrayList<>(response.responses().size());
-        for (TopicProduceResponse topic : response.responses()) {
-            for (PartitionProduceResponse partition : topic.partitionResponses()) {
-                rows.add(new RoutedItem<>(topic.name(), topic.topicId(), partition.index(), partition));
-            }
-        }
-        return rows;
-    }
-
-    @Override
-    Errors error(PartitionProduceResponse responded) {
-        return Errors.forCode(responded.errorCode());
-    }
-
-    @Override
     ProduceResponseData response(int throttleMs, List<RoutedItem<PartitionProduceResponse>> rows) {
-        ProduceResponseData response = new ProduceResponseData().setThrottleTimeMs(throttleMs);
-        for (RoutedItem<PartitionProduceResponse> row : rows) {
-            TopicProduceResponse topic = response.responses().find(row.name(), row.topicId());
-            if (topic == null) {
-                topic = new TopicProduceResponse().setName(row.name()).setTopicId(row.topicId());
-                response.responses().add(topic);
-            }
-            topic.partitionResponses().add(row.data().setCurrentLeader(new LeaderIdAndEpoch()));
-        }
-        return response;
-    }
-
-    @Override
-    int throttleMs(ProduceResponseData response) {
-        return response.throttleTimeMs();
-    }
-
-    @Override
-    PartitionProduceResponse failed(RoutedItem<PartitionProduceData> requested, Errors error) {
-        return new PartitionProduceResponse()
-                .setIndex(requested.partition())
-                .setErrorCode(error.code())
-                .setBaseOffset(-1)
-                .setLogAppendTimeMs(-1)
-                .setLogStartOffset(-1);
+        rows.forEach(row -> row.data().setCurrentLeader(new LeaderIdAndEpoch()));
+        return super.response(throttleMs, rows);
     }
 
     @Override

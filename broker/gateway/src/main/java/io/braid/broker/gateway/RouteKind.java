@@ -17,9 +17,7 @@ enum RouteKind {
 
         @Override
         boolean moved(ClusterMap map, RoutedItem<?> row, Errors error) {
-            boolean lagging = error == Errors.UNKNOWN_TOPIC_OR_PARTITION || error == Errors.UNKNOWN_TOPIC_ID;
-            // The broker's metadata lags.
-            return LEADER_MOVED.contains(error) || (lagging && map.has(row.name(), row.topicId(), row.partition()));
+            return map.hasMoved(row.name(), row.topicId(), row.partition(), error);
         }
 
         @Override
@@ -50,13 +48,6 @@ enum RouteKind {
             return map.coordinator(Topic.TRANSACTION_STATE_TOPIC_NAME, row.name());
         }
     };
-
-    private static final Set<Errors> LEADER_MOVED = Set.of(
-            Errors.NOT_LEADER_OR_FOLLOWER,
-            Errors.LEADER_NOT_AVAILABLE,
-            Errors.FENCED_LEADER_EPOCH,
-            Errors.UNKNOWN_LEADER_EPOCH,
-            Errors.REPLICA_NOT_AVAILABLE);
 
     private static final Set<Errors> COORDINATOR_MOVED =
             Set.of(Errors.NOT_COORDINATOR, Errors.COORDINATOR_NOT_AVAILABLE, Errors.COORDINATOR_LOAD_IN_PROGRESS);

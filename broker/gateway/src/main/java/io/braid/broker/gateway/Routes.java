@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -92,9 +93,6 @@ final class Routes {
         addTransactionRoutes();
         this.offsetsOfGroup = group(OffsetFetchRequestData::groupId, OffsetFetchResponseData::errorCode);
         put(ApiKeys.OFFSET_FETCH, SplitRoutings.offsetFetch());
-        put(ApiKeys.DESCRIBE_CONFIGS, new BrokerRouting(Routes::configured, failure));
-        put(ApiKeys.ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
-        put(ApiKeys.INCREMENTAL_ALTER_CONFIGS, new BrokerRouting(Routes::configured, failure));
         put(
                 ApiKeys.DESCRIBE_LOG_DIRS,
                 new BroadcastRouting<>(
@@ -102,31 +100,33 @@ final class Routes {
         put(ApiKeys.DESCRIBE_PRODUCERS, SplitRoutings.describeProducers());
         put(ApiKeys.WRITE_TXN_MARKERS, new WriteTxnMarkersRouting());
         addPageRoutes();
-        Routing feed = new BrokerRouting((map, request) -> ((FeedRequest) request).broker(), failure);
-        FeedApis.CATALOG.apis().forEach(api -> routings.put(api.key(), feed));
-        // Below these levels, the response is empty, and other brokers may not know the request.
-        Map.of(FeedApis.SCHEMAS, MetadataVersion.SCHEMAS, FeedApis.SYNC_ERASURES, MetadataVersion.ERASURES)
-                .forEach((api, level) -> routings.put(
-                        api,
-                        new BrokerRouting(
-                                (map, request) -> map.image().metadataVersion() < level
-                                        ? map.self()
-                                        : ((FeedRequest) request).broker(),
-                                failure)));
-        routings.put(
-                OperatorApis.SHARD_STATS,
-                new BrokerRouting(
-                        (map, request) -> ((ShardStatsRequest) request).broker().orElse(map.self()), failure));
-        routings.put(
-                OperatorApis.DESCRIBE_HEALTH,
-                new BrokerRouting(
-                        (map, request) ->
-                                ((DescribeHealthRequest) request).broker().orElse(map.self()),
-                        failure));
-        routings.put(
-                KeyApis.READ_KEYS,
-                new BrokerRouting((map, request) -> target(map, (ReadKeysRequest) request), failure));
+        addBrokerRoutes();
         ApiDescriptors.all().forEach(this::verify);
+    }
+
+    private void addBrokerRoutes() {
+        toBroker(ApiKeys.DESCRIBE_CONFIGS.id, Routes::configured);
+        toBroker(ApiKeys.ALTER_CONFIGS.id, Routes::configured);
+        toBroker(ApiKeys.INCREMENTAL_ALTER_CONFIGS.id, Routes::configured);
+        FeedApis.CATALOG.apis().forEach(api -> toBroker(api.key(), (map, request) -> ((FeedRequest) request).broker()));
+        toBroker(FeedApis.SCHEMAS, feedFrom(MetadataVersion.SCHEMAS));
+        toBroker(FeedApis.SYNC_ERASURES, feedFrom(MetadataVersion.ERASURES));
+        toBroker(
+                OperatorApis.SHARD_STATS,
+                (map, request) -> ((ShardStatsRequest) request).broker().orElse(map.self()));
+        toBroker(
+                OperatorApis.DESCRIBE_HEALTH,
+                (map, request) -> ((DescribeHealthRequest) request).broker().orElse(map.self()));
+        toBroker(KeyApis.READ_KEYS, (map, request) -> target(map, (ReadKeysRequest) request));
+    }
+
+    private void toBroker(short key, ToIntBiFunction<ClusterMap, ApiMessage> broker) {
+        routings.put(key, new BrokerRouting(broker, failure));
+    }
+
+    /** Below the level, the response is empty, and other brokers may not know the request. */
+    private static ToIntBiFunction<ClusterMap, ApiMessage> feedFrom(int level) {
+        return (map, request) -> map.image().metadataVersion() < level ? map.self() : ((FeedRequest) request).broker();
     }
 
     /** Returns the broker for a read by key. Below the level of key indexes, other brokers may not know the request. */

@@ -83,15 +83,22 @@ interface Routing {
     }
 
     /**
-     * Classifies a broker's response to a part.
+     * Classifies a broker's response to a part. By default, nothing is retried.
      *
      * @param early whether an earlier request with the same key is unfinished, which may have caused a rejection
      */
-    Classification classify(ClusterMap map, short version, ApiMessage part, ApiMessage response, BooleanSupplier early);
+    default Classification classify(
+            ClusterMap map, short version, ApiMessage part, ApiMessage response, BooleanSupplier early) {
+        return Classification.settled(response);
+    }
 
-    /** Classifies a part whose response was lost, so that its effect is unknown. */
-    Classification lost(ClusterMap map, short version, ApiMessage part);
+    /** Classifies a part whose response was lost, so that its effect is unknown. By default, the part fails. */
+    default Classification lost(ClusterMap map, short version, ApiMessage part) {
+        return Classification.settled(unserved(version, part));
+    }
 
-    /** Merges responses, which it may modify. */
-    ApiMessage join(short version, List<ApiMessage> responses);
+    /** Merges responses, which it may modify. The default suits a request that is never split. */
+    default ApiMessage join(short version, List<ApiMessage> responses) {
+        return responses.get(0);
+    }
 }

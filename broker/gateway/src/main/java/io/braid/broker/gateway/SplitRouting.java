@@ -7,46 +7,104 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Splits a request about several partitions, groups or transactional ids by serving broker. Stateless.
+ * Splits a request about several partitions, groups or transactional ids by serving broker.
+ * {@link SplitRoutings} declares the APIs with the default rules for retries, and a subclass can change these rules. Stateless.
  *
  * @param <Q> the request type
  * @param <P> the type of a request item
  * @param <R> the response type
  * @param <S> the type of a response item
  */
-abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> implements Routing {
-    private final RouteKind kind;
+class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> implements Routing {
+    /**
+     * The accessors of a request.
+     *
+     * @param withoutItems copies all other fields of a request
+     * @param writes whether the request changes the partitions, groups or transactions that it names
+     */
+    record Request<Q, P>(
+            ItemLayout<Q, P> items, UnaryOperator<Q> withoutItems, boolean writes, Optional<EpochField<P>> epoch) {
+        static <Q, P> Request<Q, P> reading(ItemLayout<Q, P> items, UnaryOperator<Q> withoutItems) {
+            return new Request<>(items, withoutItems, false, Optional.empty());
+        }
 
-    SplitRouting(RouteKind kind) {
-        this.kind = kind;
+        static <Q, P> Request<Q, P> writing(ItemLayout<Q, P> items, UnaryOperator<Q> withoutItems) {
+            return new Request<>(items, withoutItems, true, Optional.empty());
+        }
+
+        /** Passes the current leader epoch of each forwarded item through {@link ClusterMap#epoch}. */
+        Request<Q, P> withEpoch(ToIntFunction<P> get, ObjIntConsumer<P> set) {
+            return new Request<>(items, withoutItems, writes, Optional.of(new EpochField<>(get, set)));
+        }
     }
 
-    abstract List<RoutedItem<P>> requestItems(Q request);
+    record EpochField<P>(ToIntFunction<P> get, ObjIntConsumer<P> set) {
+        void rewrite(ClusterMap map, RoutedItem<P> row) {
+            set.accept(row.data(), map.epoch(row.name(), row.topicId(), row.partition(), get.applyAsInt(row.data())));
+        }
+    }
+
+    /**
+     * The accessors of a response.
+     *
+     * @param empty creates a response with a throttle time and no items
+     * @param failed creates the response to an item, given its error code
+     */
+    record Response<R, S>(
+            ItemLayout<R, S> items,
+            IntFunction<R> empty,
+            ToIntFunction<R> throttleMs,
+            ToIntFunction<S> errorCode,
+            BiFunction<RoutedItem<?>, Short, S> failed) {}
+
+    private final RouteKind kind;
+    private final Request<Q, P> requests;
+    private final Response<R, S> responses;
+
+    SplitRouting(RouteKind kind, Request<Q, P> requests, Response<R, S> responses) {
+        this.kind = kind;
+        this.requests = requests;
+        this.responses = responses;
+    }
+
+    final List<RoutedItem<P>> requestItems(Q request) {
+        return requests.items().read().apply(request);
+    }
 
     /** Builds a request for some items of {@code original}. */
-    abstract Q request(ClusterMap map, Q original, List<RoutedItem<P>> rows);
+    private Q request(ClusterMap map, Q original, List<RoutedItem<P>> rows) {
+        requests.epoch().ifPresent(epoch -> rows.forEach(row -> epoch.rewrite(map, row)));
+        return requests.items().fill(requests.withoutItems().apply(original), rows);
+    }
 
-    abstract List<RoutedItem<S>> responseItems(R response);
+    final List<RoutedItem<S>> responseItems(R response) {
+        return responses.items().read().apply(response);
+    }
 
-    abstract Errors error(S responded);
+    final Errors error(S responded) {
+        return Errors.forCode((short) responses.errorCode().applyAsInt(responded));
+    }
 
     /**
      * Builds a response without leader hints.
      *
      * @param throttleMs the longest throttle time of the merged responses
      */
-    abstract R response(int throttleMs, List<RoutedItem<S>> rows);
-
-    abstract int throttleMs(R response);
-
-    abstract S failed(RoutedItem<P> requested, Errors error);
+    R response(int throttleMs, List<RoutedItem<S>> rows) {
+        return responses.items().fill(responses.empty().apply(throttleMs), rows);
+    }
 
     /**
      * Returns whether an item may be retried after {@code error}. {@link Errors#NETWORK_EXCEPTION} represents a lost
@@ -61,14 +119,9 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return false;
     }
 
-    /** Returns whether the request changes the partitions, groups or transactions that it names. */
-    boolean writes() {
-        return false;
-    }
-
     @Override
     public boolean canPipeline() {
-        return !writes();
+        return !requests.writes();
     }
 
     /** Returns whether a broker can detect that an item arrives after a later request of the client. */
@@ -94,14 +147,9 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         if (byBroker.isEmpty()) {
             parts.put(map.self(), request);
         }
-        byBroker.forEach((broker, rows) ->
-                parts.put(broker, byBroker.size() == 1 && !rewrites() ? request : request(map, original, rows)));
+        byBroker.forEach((broker, rows) -> parts.put(
+                broker, byBroker.size() == 1 && requests.epoch().isEmpty() ? request : request(map, original, rows)));
         return parts;
-    }
-
-    /** Returns whether {@link #request} modifies the items that it forwards. */
-    boolean rewrites() {
-        return false;
     }
 
     @Override
@@ -114,7 +162,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
     @Override
     @SuppressWarnings("unchecked")
     public final Set<OrderingKey> orderingKeys(ClusterMap map, ApiMessage part) {
-        return writes()
+        return requests.writes()
                 ? requestItems((Q) part).stream()
                         .map(row -> kind.orderingKey(map, row))
                         .collect(Collectors.toSet())
@@ -143,7 +191,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
         return response(
                 0,
                 requestItems((Q) part).stream()
-                        .map(row -> row.with(failed(row, error)))
+                        .map(row -> row.with(responses.failed().apply(row, error.code())))
                         .toList());
     }
 
@@ -175,7 +223,7 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
             }
             settled.add(row);
         }
-        int throttleMs = throttleMs(response);
+        int throttleMs = responses.throttleMs().applyAsInt(response);
         Optional<ApiMessage> done =
                 settled.isEmpty() && !rows.isEmpty() ? Optional.empty() : Optional.of(response(throttleMs, settled));
         return retry.isEmpty()
@@ -217,15 +265,15 @@ abstract class SplitRouting<Q extends ApiMessage, P, R extends ApiMessage, S> im
 
     @Override
     @SuppressWarnings("unchecked")
-    public final ApiMessage join(short version, List<ApiMessage> responses) {
-        if (responses.size() == 1) {
-            return responses.get(0);
+    public final ApiMessage join(short version, List<ApiMessage> replies) {
+        if (replies.size() == 1) {
+            return replies.get(0);
         }
         List<RoutedItem<S>> rows = new ArrayList<>();
         int throttleMs = 0;
-        for (ApiMessage response : responses) {
-            rows.addAll(responseItems((R) response));
-            throttleMs = Math.max(throttleMs, throttleMs((R) response));
+        for (ApiMessage reply : replies) {
+            rows.addAll(responseItems((R) reply));
+            throttleMs = Math.max(throttleMs, responses.throttleMs().applyAsInt((R) reply));
         }
         return response(throttleMs, rows);
     }

@@ -1,11 +1,11 @@
 package io.braid.broker.gateway;
 
-import static io.braid.broker.gateway.DeclaredRouting.Request.reading;
-import static io.braid.broker.gateway.DeclaredRouting.Request.writing;
 import static io.braid.broker.gateway.ItemLayout.byTopic;
 import static io.braid.broker.gateway.ItemLayout.flat;
+import static io.braid.broker.gateway.SplitRouting.Request.reading;
+import static io.braid.broker.gateway.SplitRouting.Request.writing;
 
-import io.braid.broker.gateway.DeclaredRouting.Response;
+import io.braid.broker.gateway.SplitRouting.Response;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -53,7 +53,7 @@ final class SplitRoutings {
     private SplitRoutings() {}
 
     static Routing describeGroups() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.GROUP,
                 reading(flat(DescribeGroupsRequestData::groups, id -> id), original -> new DescribeGroupsRequestData()
                         .setIncludeAuthorizedOperations(original.includeAuthorizedOperations())),
@@ -68,7 +68,7 @@ final class SplitRoutings {
     }
 
     static Routing consumerGroupDescribe() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.GROUP,
                 reading(
                         flat(ConsumerGroupDescribeRequestData::groupIds, id -> id),
@@ -85,7 +85,7 @@ final class SplitRoutings {
     }
 
     static Routing shareGroupDescribe() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.GROUP,
                 reading(
                         flat(ShareGroupDescribeRequestData::groupIds, id -> id),
@@ -102,7 +102,7 @@ final class SplitRoutings {
     }
 
     static Routing streamsGroupDescribe() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.GROUP,
                 reading(
                         flat(StreamsGroupDescribeRequestData::groupIds, id -> id),
@@ -120,7 +120,7 @@ final class SplitRoutings {
     }
 
     static Routing deleteGroups() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.GROUP,
                 writing(
                         flat(DeleteGroupsRequestData::groupsNames, id -> id),
@@ -138,7 +138,7 @@ final class SplitRoutings {
 
     /** Splits the batched versions of OffsetFetch. */
     static Routing offsetFetch() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.GROUP,
                 reading(
                         flat(OffsetFetchRequestData::groups, OffsetFetchRequestGroup::groupId),
@@ -154,7 +154,7 @@ final class SplitRoutings {
     }
 
     static Routing describeTransactions() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.TRANSACTION,
                 reading(
                         flat(DescribeTransactionsRequestData::transactionalIds, id -> id),
@@ -170,7 +170,7 @@ final class SplitRoutings {
     }
 
     static Routing deleteRecords() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.LEADER,
                 writing(
                         byTopic(
@@ -198,7 +198,7 @@ final class SplitRoutings {
     }
 
     static Routing describeProducers() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.LEADER,
                 reading(
                         byTopic(
@@ -224,7 +224,7 @@ final class SplitRoutings {
     }
 
     static Routing leaderEpoch() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.LEADER,
                 reading(
                                 byTopic(
@@ -253,7 +253,7 @@ final class SplitRoutings {
     }
 
     static Routing listOffsets() {
-        return new DeclaredRouting<>(
+        return new SplitRouting<>(
                 RouteKind.LEADER,
                 reading(
                                 byTopic(

@@ -34,15 +34,6 @@ final class SplitSession {
     /** The session id of a sessionless request. */
     static final int NONE = 0;
 
-    /** The errors that mean that another broker leads the partition, or soon will. */
-    private static final Set<Errors> MOVED = Set.of(
-            Errors.NOT_LEADER_OR_FOLLOWER,
-            Errors.LEADER_NOT_AVAILABLE,
-            Errors.FENCED_LEADER_EPOCH,
-            Errors.UNKNOWN_LEADER_EPOCH,
-            Errors.REPLICA_NOT_AVAILABLE,
-            Errors.OFFSET_NOT_AVAILABLE);
-
     private static final Set<Errors> SESSION_LOST = Set.of(
             Errors.FETCH_SESSION_ID_NOT_FOUND, Errors.INVALID_FETCH_SESSION_EPOCH, Errors.FETCH_SESSION_TOPIC_ID_ERROR);
 
@@ -272,11 +263,12 @@ final class SplitSession {
         Errors partitionError = Errors.forCode(partition.errorCode());
         boolean unknown =
                 partitionError == Errors.UNKNOWN_TOPIC_OR_PARTITION || partitionError == Errors.UNKNOWN_TOPIC_ID;
-        boolean lagging = unknown && map.has(key.topic(), key.topicId(), key.partition());
+        boolean moved = partitionError == Errors.OFFSET_NOT_AVAILABLE
+                || map.hasMoved(key.topic(), key.topicId(), key.partition(), partitionError);
         CachedPartition row = rows.get(key);
         if (row == null) {
             release(partition);
-        } else if (lagging || MOVED.contains(partitionError)) {
+        } else if (moved) {
             needsRetry = true;
             markChanged(key, row);
         } else {

@@ -26,24 +26,33 @@ final class WriteTxnMarkersRouting
                 WritableTxnMarkerPartitionResult> {
 
     WriteTxnMarkersRouting() {
-        super(RouteKind.LEADER);
+        super(
+                RouteKind.LEADER,
+                Request.reading(
+                        new ItemLayout<>(WriteTxnMarkersRouting::markers, WriteTxnMarkersRouting::addMarkers),
+                        original -> new WriteTxnMarkersRequestData()),
+                new Response<>(
+                        new ItemLayout<>(WriteTxnMarkersRouting::results, WriteTxnMarkersRouting::addResults),
+                        throttleMs -> new WriteTxnMarkersResponseData(),
+                        response -> 0, // the response has no throttle time
+                        WritableTxnMarkerPartitionResult::errorCode,
+                        (row, error) -> new WritableTxnMarkerPartitionResult()
+                                .setPartitionIndex(row.partition())
+                                .setErrorCode(error)));
     }
 
     private static <T> RoutedItem<T> row(long producerId, String topic, int partition, T data) {
         return new RoutedItem<>(topic, new Uuid(0, producerId), partition, data);
     }
 
-    @Override
-    List<RoutedItem<WritableTxnMarker>> requestItems(WriteTxnMarkersRequestData request) {
+    private static List<RoutedItem<WritableTxnMarker>> markers(WriteTxnMarkersRequestData request) {
         List<RoutedItem<WritableTxnMarker>> rows = new ArrayList<>();
         request.markers().forEach(marker -> marker.topics().forEach(topic -> topic.partitionIndexes()
                 .forEach(p -> rows.add(row(marker.producerId(), topic.name(), p, marker)))));
         return rows;
     }
 
-    @Override
-    WriteTxnMarkersRequestData request(
-            ClusterMap map, WriteTxnMarkersRequestData original, List<RoutedItem<WritableTxnMarker>> rows) {
+    private static void addMarkers(WriteTxnMarkersRequestData request, List<RoutedItem<WritableTxnMarker>> rows) {
         Map<Long, WritableTxnMarker> markers = new LinkedHashMap<>();
         for (RoutedItem<WritableTxnMarker> row : rows) {
             List<WritableTxnMarkerTopic> topics = markers.computeIfAbsent(
@@ -57,48 +66,29 @@ final class WriteTxnMarkersRouting
             }
             last.partitionIndexes().add(row.partition());
         }
-        return new WriteTxnMarkersRequestData().setMarkers(new ArrayList<>(markers.values()));
+        request.markers().addAll(markers.values());
     }
 
-    @Override
-    List<RoutedItem<WritableTxnMarkerPartitionResult>> responseItems(WriteTxnMarkersResponseData response) {
+    private static List<RoutedItem<WritableTxnMarkerPartitionResult>> results(WriteTxnMarkersResponseData response) {
         List<RoutedItem<WritableTxnMarkerPartitionResult>> rows = new ArrayList<>();
         response.markers().forEach(marker -> marker.topics().forEach(topic -> topic.partitions()
                 .forEach(p -> rows.add(row(marker.producerId(), topic.name(), p.partitionIndex(), p)))));
         return rows;
     }
 
-    @Override
-    Errors error(WritableTxnMarkerPartitionResult responded) {
-        return Errors.forCode(responded.errorCode());
-    }
-
-    @Override
-    WriteTxnMarkersResponseData response(int throttleMs, List<RoutedItem<WritableTxnMarkerPartitionResult>> rows) {
+    private static void addResults(
+            WriteTxnMarkersResponseData response, List<RoutedItem<WritableTxnMarkerPartitionResult>> rows) {
         Map<Long, Map<String, WritableTxnMarkerTopicResult>> markers = new LinkedHashMap<>();
         rows.forEach(
                 row -> markers.computeIfAbsent(row.topicId().getLeastSignificantBits(), id -> new LinkedHashMap<>())
                         .computeIfAbsent(row.name(), name -> new WritableTxnMarkerTopicResult().setName(name))
                         .partitions()
                         .add(row.data()));
-        WriteTxnMarkersResponseData response = new WriteTxnMarkersResponseData();
+
         markers.forEach((producer, topics) -> response.markers()
                 .add(new WritableTxnMarkerResult()
                         .setProducerId(producer)
                         .setTopics(new ArrayList<>(topics.values()))));
-        return response;
-    }
-
-    @Override
-    int throttleMs(WriteTxnMarkersResponseData response) {
-        return 0; // the response has no throttle time
-    }
-
-    @Override
-    WritableTxnMarkerPartitionResult failed(RoutedItem<WritableTxnMarker> requested, Errors error) {
-        return new WritableTxnMarkerPartitionResult()
-                .setPartitionIndex(requested.partition())
-                .setErrorCode(error.code());
     }
 
     /** A lost response is not retried; the operator must first check whether the transaction has ended. */
