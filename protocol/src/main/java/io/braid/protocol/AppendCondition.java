@@ -1,12 +1,9 @@
 package io.braid.protocol;
 
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Encodes the condition that a batch is appended only if its partition ends at a given offset. The offset is an 8-byte
@@ -30,36 +27,21 @@ public final class AppendCondition {
 
     /** Makes the batch conditional on the given end offset. */
     public static void add(PartitionProduceData batch, long end) {
-        batch.unknownTaggedFields().add(field(end));
+        TaggedValues.addLong(batch, TAG, end);
     }
 
     /** Returns the required end offset, or empty if the batch is unconditional. */
     public static OptionalLong of(PartitionProduceData batch) {
-        return value(batch.unknownTaggedFields());
+        return TaggedValues.findLong(batch, TAG);
     }
 
     /** Adds the partition's actual end offset to a response. */
     public static void addEndOffset(PartitionProduceResponse response, long end) {
-        response.unknownTaggedFields().add(field(end));
+        TaggedValues.addLong(response, TAG, end);
     }
 
     /** Returns the partition's actual end offset, or empty unless the error is {@link #CONFLICT}. */
     public static OptionalLong endIn(PartitionProduceResponse response) {
-        return value(response.unknownTaggedFields());
-    }
-
-    private static RawTaggedField field(long offset) {
-        return new RawTaggedField(
-                TAG, ByteBuffer.allocate(Long.BYTES).putLong(offset).array());
-    }
-
-    private static OptionalLong value(List<RawTaggedField> fields) {
-        for (int i = 0; i < fields.size(); i++) { // avoids allocating an iterator for every batch
-            RawTaggedField field = fields.get(i);
-            if (field.tag() == TAG && field.size() == Long.BYTES) {
-                return OptionalLong.of(ByteBuffer.wrap(field.data()).getLong());
-            }
-        }
-        return OptionalLong.empty();
+        return TaggedValues.findLong(response, TAG);
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.protocol;
 
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * An empty tagged field of a partition in a ListOffsets request for the latest offset. It requests the offset after the
@@ -13,15 +12,10 @@ public final class CopiedEndQuery {
     private CopiedEndQuery() {}
 
     public static void addTo(Message partition) {
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        TaggedValues.add(partition, TAG, new byte[0]);
     }
 
     public static boolean isIn(Message partition) {
-        for (RawTaggedField field : partition.unknownTaggedFields()) {
-            if (field.tag() == TAG) {
-                return true;
-            }
-        }
-        return false;
+        return TaggedValues.find(partition, TAG).isPresent();
     }
 }

@@ -1,10 +1,7 @@
 package io.braid.protocol;
 
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Encodes the responding broker's metadata version as an 8-byte big-endian tagged field of a response. Clients that do
@@ -18,18 +15,11 @@ public final class MetadataVersionTag {
 
     /** Adds the field to a response. The response version must support tagged fields, or encoding fails. */
     public static void add(ApiMessage response, long metadataVersion) {
-        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(metadataVersion).array();
-        response.unknownTaggedFields().add(new RawTaggedField(TAG, value));
+        TaggedValues.addLong(response, TAG, metadataVersion);
     }
 
     /** Returns the broker's metadata version, or empty if the response does not have it. */
     public static OptionalLong of(ApiMessage response) {
-        List<RawTaggedField> fields = response.unknownTaggedFields();
-        for (RawTaggedField field : fields) {
-            if (field.tag() == TAG && field.size() == Long.BYTES) {
-                return OptionalLong.of(ByteBuffer.wrap(field.data()).getLong());
-            }
-        }
-        return OptionalLong.empty();
+        return TaggedValues.findLong(response, TAG);
     }
 }

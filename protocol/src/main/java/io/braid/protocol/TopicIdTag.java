@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** Adds a topic's id to the versions of TxnOffsetCommit that have only its name. Other brokers skip the tag. Stateless. */
 public final class TopicIdTag {
@@ -18,16 +17,10 @@ public final class TopicIdTag {
     public static void add(Message topic, Uuid id) {
         ByteBuffer value =
                 ByteBuffer.allocate(BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
-        topic.unknownTaggedFields().add(new RawTaggedField(TAG, value.array()));
+        TaggedValues.add(topic, TAG, value.array());
     }
 
     public static Optional<Uuid> of(Message topic) {
-        for (RawTaggedField field : topic.unknownTaggedFields()) {
-            if (field.tag() == TAG && field.size() == BYTES) {
-                ByteBuffer value = ByteBuffer.wrap(field.data());
-                return Optional.of(new Uuid(value.getLong(), value.getLong()));
-            }
-        }
-        return Optional.empty();
+        return TaggedValues.find(topic, TAG, BYTES).map(value -> new Uuid(value.getLong(), value.getLong()));
     }
 }

@@ -5,8 +5,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
-import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * A query that counts records in a partition of a view, where subtracting two offsets would also count other topics'
@@ -51,36 +49,23 @@ public record ViewQuery(Kind kind, long offset, long records) {
                 .put((byte) (kind == Kind.COUNT ? 0 : 1))
                 .putLong(offset)
                 .putLong(records);
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+        TaggedValues.add(partition, TAG, field.array());
     }
 
     /** Returns the query of a partition; empty if there is none or its kind is unknown. */
     public static Optional<ViewQuery> of(ListOffsetsPartition partition) {
-        return field(partition, REQUEST_BYTES)
+        return TaggedValues.find(partition, TAG, REQUEST_BYTES)
                 .filter(field -> field.get(0) == 0 || field.get(0) == 1)
                 .map(field ->
                         new ViewQuery(field.get() == 0 ? Kind.COUNT : Kind.SHIFT, field.getLong(), field.getLong()));
     }
 
     public static void addRecords(ListOffsetsPartitionResponse response, long records) {
-        response.unknownTaggedFields()
-                .add(new RawTaggedField(
-                        TAG, ByteBuffer.allocate(Long.BYTES).putLong(records).array()));
+        TaggedValues.addLong(response, TAG, records);
     }
 
     /** Returns the number of records that the broker counted or skipped; empty if it ignored the query. */
     public static OptionalLong recordsIn(ListOffsetsPartitionResponse response) {
-        return field(response, Long.BYTES).stream()
-                .mapToLong(ByteBuffer::getLong)
-                .findFirst();
-    }
-
-    private static Optional<ByteBuffer> field(Message message, int size) {
-        for (RawTaggedField field : message.unknownTaggedFields()) {
-            if (field.tag() == TAG && field.size() == size) {
-                return Optional.of(ByteBuffer.wrap(field.data()));
-            }
-        }
-        return Optional.empty();
+        return TaggedValues.findLong(response, TAG);
     }
 }

@@ -1,13 +1,12 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.TaggedValues;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Encodes the condition that a batch is appended only if its key is at a given {@link KeyVersion}. All records of the
@@ -33,7 +32,7 @@ public final class KeyCondition {
 
     /** Makes the batch conditional on its key's version. */
     public static void add(PartitionProduceData batch, KeyVersion expected) {
-        batch.unknownTaggedFields().add(field(expected));
+        TaggedValues.add(batch, TAG, encode(expected));
     }
 
     /**
@@ -42,11 +41,11 @@ public final class KeyCondition {
      * @throws IllegalArgumentException if the field is malformed
      */
     public static Optional<KeyVersion> of(PartitionProduceData batch) {
-        return value(batch.unknownTaggedFields());
+        return TaggedValues.find(batch, TAG).map(KeyCondition::decode);
     }
 
     public static void addVersion(PartitionProduceResponse response, KeyVersion version) {
-        response.unknownTaggedFields().add(field(version));
+        TaggedValues.add(response, TAG, encode(version));
     }
 
     /**
@@ -54,32 +53,24 @@ public final class KeyCondition {
      * after a conflict if the required version belongs to another topic or placement.
      */
     public static Optional<KeyVersion> versionIn(PartitionProduceResponse response) {
-        return value(response.unknownTaggedFields());
+        return TaggedValues.find(response, TAG).map(KeyCondition::decode);
     }
 
-    private static RawTaggedField field(KeyVersion version) {
-        ByteBuffer field = ByteBuffer.allocate(BYTES)
+    private static byte[] encode(KeyVersion version) {
+        return ByteBuffer.allocate(BYTES)
                 .putLong(version.topicId().getMostSignificantBits())
                 .putLong(version.topicId().getLeastSignificantBits())
                 .putLong(version.fingerprint())
                 .putLong(version.offset())
-                .putLong(version.timestampMs());
-        return new RawTaggedField(TAG, field.array());
+                .putLong(version.timestampMs())
+                .array();
     }
 
-    private static Optional<KeyVersion> value(List<RawTaggedField> fields) {
-        for (int i = 0; i < fields.size(); i++) { // avoids allocating an iterator for every batch
-            RawTaggedField field = fields.get(i);
-            if (field.tag() == TAG) {
-                if (field.size() != BYTES) {
-                    throw new IllegalArgumentException(
-                            "the key condition has " + field.size() + " bytes instead of " + BYTES);
-                }
-                ByteBuffer in = ByteBuffer.wrap(field.data());
-                return Optional.of(
-                        new KeyVersion(new Uuid(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()));
-            }
+    private static KeyVersion decode(byte[] value) {
+        if (value.length != BYTES) {
+            throw new IllegalArgumentException("the key condition has " + value.length + " bytes instead of " + BYTES);
         }
-        return Optional.empty();
+        ByteBuffer in = ByteBuffer.wrap(value);
+        return new KeyVersion(new Uuid(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong());
     }
 }

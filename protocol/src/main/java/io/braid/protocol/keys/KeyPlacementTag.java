@@ -1,9 +1,9 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.TaggedValues;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Carries a {@link KeyPlacement} in Metadata, for clients without the watch. An empty tagged field of the request asks for
@@ -19,27 +19,23 @@ public final class KeyPlacementTag {
     private KeyPlacementTag() {}
 
     public static void request(MetadataRequestData request) {
-        request.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        TaggedValues.add(request, TAG, new byte[0]);
     }
 
     public static boolean isRequested(MetadataRequestData request) {
-        return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
+        return TaggedValues.find(request, TAG).isPresent();
     }
 
     public static void add(MetadataResponseTopic topic, KeyPlacement placement) {
         ByteBuffer field = ByteBuffer.allocate(BYTES)
                 .put((byte) placement.partitioner().id())
                 .putInt(placement.epoch());
-        topic.unknownTaggedFields().add(new RawTaggedField(TAG, field.array()));
+        TaggedValues.add(topic, TAG, field.array());
     }
 
     public static KeyPlacement of(MetadataResponseTopic topic, int partitionCount) {
-        for (RawTaggedField field : topic.unknownTaggedFields()) {
-            if (field.tag() == TAG && field.size() == BYTES) {
-                ByteBuffer in = ByteBuffer.wrap(field.data());
-                return new KeyPlacement(KeyPartitioner.withId(in.get()), partitionCount, in.getInt());
-            }
-        }
-        return KeyPlacement.unrestricted(partitionCount);
+        return TaggedValues.find(topic, TAG, BYTES)
+                .map(in -> new KeyPlacement(KeyPartitioner.withId(in.get()), partitionCount, in.getInt()))
+                .orElseGet(() -> KeyPlacement.unrestricted(partitionCount));
     }
 }

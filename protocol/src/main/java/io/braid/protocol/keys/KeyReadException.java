@@ -33,10 +33,6 @@ public final class KeyReadException extends ApiException {
         return error;
     }
 
-    public boolean hasNoIndex() {
-        return error == NO_INDEX;
-    }
-
     public boolean isBuilding() {
         return buildPercent >= 0;
     }

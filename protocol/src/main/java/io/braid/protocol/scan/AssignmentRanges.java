@@ -1,6 +1,7 @@
 package io.braid.protocol.scan;
 
 import io.braid.protocol.FrameReadable;
+import io.braid.protocol.TaggedValues;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
@@ -9,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * A tagged field of ConsumerGroupHeartbeat that carries partitions as ranges: the owned partitions in a request, and the
@@ -22,13 +22,13 @@ public final class AssignmentRanges {
     private AssignmentRanges() {}
 
     public static boolean isSupportedBy(Message message) {
-        return field(message).isPresent();
+        return TaggedValues.find(message, FrameReadable.RANGES_TAG).isPresent();
     }
 
     /** Adds an empty field, unless the message has the field already. */
     public static <M extends Message> M announce(M message) {
         if (!isSupportedBy(message)) {
-            message.unknownTaggedFields().add(new RawTaggedField(FrameReadable.RANGES_TAG, new byte[0]));
+            TaggedValues.add(message, FrameReadable.RANGES_TAG, new byte[0]);
         }
         return message;
     }
@@ -41,7 +41,7 @@ public final class AssignmentRanges {
             out.writeUuid(topicId);
             ranges.write(out);
         });
-        message.unknownTaggedFields().add(new RawTaggedField(FrameReadable.RANGES_TAG, out.toByteArray()));
+        TaggedValues.add(message, FrameReadable.RANGES_TAG, out.toByteArray());
     }
 
     /**
@@ -50,7 +50,7 @@ public final class AssignmentRanges {
      * @throws MalformedException if the field is invalid
      */
     public static Optional<Map<Uuid, RangeSet>> of(Message message) {
-        return field(message)
+        return TaggedValues.find(message, FrameReadable.RANGES_TAG)
                 .filter(bytes -> bytes.length > 0)
                 .map(ByteReader::new)
                 .map(AssignmentRanges::read);
@@ -65,14 +65,5 @@ public final class AssignmentRanges {
             }
         }
         return partitions;
-    }
-
-    private static Optional<byte[]> field(Message message) {
-        for (RawTaggedField field : message.unknownTaggedFields()) {
-            if (field.tag() == FrameReadable.RANGES_TAG) {
-                return Optional.of(field.data());
-            }
-        }
-        return Optional.empty();
     }
 }

@@ -1,12 +1,11 @@
 package io.braid.protocol.scan;
 
 import io.braid.protocol.FrameReadable;
-import java.nio.ByteBuffer;
+import io.braid.protocol.TaggedValues;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Divides the partitions that a pattern matches into slots. A group assigns the slots like the partitions of one topic,
@@ -54,17 +53,11 @@ public final class PatternSlots {
 
     /** States in a heartbeat that the member accepts slots once its pattern matches this many topics. */
     public static void accept(Message heartbeat, int threshold) {
-        byte[] value = ByteBuffer.allocate(Integer.BYTES).putInt(threshold).array();
-        heartbeat.unknownTaggedFields().add(new RawTaggedField(FrameReadable.SLOTS_TAG, value));
+        TaggedValues.addInt(heartbeat, FrameReadable.SLOTS_TAG, threshold);
     }
 
     /** Returns the value from {@link #accept}, or {@link Integer#MAX_VALUE} if the member needs topics. */
     public static int thresholdOf(Message heartbeat) {
-        for (RawTaggedField field : heartbeat.unknownTaggedFields()) {
-            if (field.tag() == FrameReadable.SLOTS_TAG && field.size() == Integer.BYTES) {
-                return ByteBuffer.wrap(field.data()).getInt();
-            }
-        }
-        return Integer.MAX_VALUE;
+        return TaggedValues.findInt(heartbeat, FrameReadable.SLOTS_TAG, Integer.MAX_VALUE);
     }
 }

@@ -1,8 +1,7 @@
 package io.braid.protocol.stream;
 
-import java.nio.ByteBuffer;
+import io.braid.protocol.TaggedValues;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /** A tagged field of a partition in Produce. If a request has it, the response has the leader epoch of its offsets. Stateless. */
 public final class LeaderEpochTag {
@@ -11,19 +10,11 @@ public final class LeaderEpochTag {
     private LeaderEpochTag() {}
 
     public static void add(Message partition, int epoch) {
-        partition
-                .unknownTaggedFields()
-                .add(new RawTaggedField(
-                        TAG, ByteBuffer.allocate(Integer.BYTES).putInt(epoch).array()));
+        TaggedValues.addInt(partition, TAG, epoch);
     }
 
     /** Returns the epoch, which is 0 in a request, or -1 if the field is absent. */
     public static int in(Message partition) {
-        for (RawTaggedField field : partition.unknownTaggedFields()) {
-            if (field.tag() == TAG && field.size() == Integer.BYTES) {
-                return ByteBuffer.wrap(field.data()).getInt();
-            }
-        }
-        return -1;
+        return TaggedValues.findInt(partition, TAG, -1);
     }
 }

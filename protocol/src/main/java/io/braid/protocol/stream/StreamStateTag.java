@@ -1,8 +1,8 @@
 package io.braid.protocol.stream;
 
+import io.braid.protocol.TaggedValues;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * A tagged field of a partition in ListOffsets for the earliest offset. A mirror link sends it empty. The response has a batch
@@ -14,15 +14,10 @@ public final class StreamStateTag {
     private StreamStateTag() {}
 
     public static void add(Message partition, byte[] batch) {
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, batch));
+        TaggedValues.add(partition, TAG, batch);
     }
 
     public static Optional<byte[]> in(Message partition) {
-        for (RawTaggedField field : partition.unknownTaggedFields()) {
-            if (field.tag() == TAG) {
-                return Optional.of(field.data());
-            }
-        }
-        return Optional.empty();
+        return TaggedValues.find(partition, TAG);
     }
 }

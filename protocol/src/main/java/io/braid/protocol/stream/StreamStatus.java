@@ -1,9 +1,9 @@
 package io.braid.protocol.stream;
 
+import io.braid.protocol.TaggedValues;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * A leader's decision on an append to a stream, and the stream's state afterward. It is a tagged field of the partition in a
@@ -67,18 +67,14 @@ public record StreamStatus(
                 .putLong(expiresAtMs)
                 .putLong(producerEpoch)
                 .putLong(producerSequence);
-        response.unknownTaggedFields().add(new RawTaggedField(TAG, out.array()));
+        TaggedValues.add(response, TAG, out.array());
     }
 
     /** Returns empty after an error that does not concern the stream's state, and for a stored batch. */
     public static Optional<StreamStatus> in(PartitionProduceResponse response) {
-        for (RawTaggedField field : response.unknownTaggedFields()) {
-            if (field.tag() == TAG) {
-                ByteBuffer in = ByteBuffer.wrap(field.data());
-                return Optional.of(new StreamStatus(
+        return TaggedValues.find(response, TAG)
+                .map(ByteBuffer::wrap)
+                .map(in -> new StreamStatus(
                         OUTCOMES[in.get()], in.getLong(), in.get() != 0, in.getLong(), in.getLong(), in.getLong()));
-            }
-        }
-        return Optional.empty();
     }
 }
