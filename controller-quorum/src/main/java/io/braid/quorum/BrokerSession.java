@@ -102,33 +102,13 @@ public final class BrokerSession implements AutoCloseable {
                 (from, request, response) -> thread.execute(() -> onHeartbeat(from, request, response)));
     }
 
-    /** Like {@link #start(NodeRuntime, SessionConfig, Storage, List, QuorumNode.FatalListener)}, but only logs fatal errors. */
-    public static BrokerSession start(
-            NodeRuntime runtime, SessionConfig config, Storage storage, List<ControllerChannel> controllers) {
-        return start(runtime, config, storage, controllers, (reason, cause) -> LOG.error("{}", reason, cause));
-    }
-
     /**
-     * Starts a session with a fixed set of controllers, without blocking. {@link #ready} completes once the broker is
-     * registered.
+     * Starts a session without blocking. {@link #ready} completes once the broker is registered. Once the metadata lists
+     * the controllers, the session connects only to those.
      *
      * @param controllers the channels, which the session takes over and closes
-     * @param fatal notified if the metadata is unreadable because a newer release wrote it; the node must then stop
-     */
-    public static BrokerSession start(
-            NodeRuntime runtime,
-            SessionConfig config,
-            Storage storage,
-            List<ControllerChannel> controllers,
-            QuorumNode.FatalListener fatal) {
-        return start(runtime, config, storage, new KnownControllers(controllers, Optional.empty()), fatal);
-    }
-
-    /**
-     * Starts a session that follows changes to the quorum. Once the metadata lists the controllers, the session
-     * connects only to those.
-     *
      * @param connector connects to controllers that are not in {@code controllers}
+     * @param fatal notified if the metadata is unreadable because a newer release wrote it; the node must then stop
      */
     public static BrokerSession start(
             NodeRuntime runtime,
@@ -140,7 +120,7 @@ public final class BrokerSession implements AutoCloseable {
         return start(runtime, config, storage, new KnownControllers(controllers, Optional.of(connector)), fatal);
     }
 
-    private static BrokerSession start(
+    static BrokerSession start(
             NodeRuntime runtime,
             SessionConfig config,
             Storage storage,

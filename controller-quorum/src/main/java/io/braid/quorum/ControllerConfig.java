@@ -44,16 +44,4 @@ public record ControllerConfig(
         return new ControllerConfig(
                 liveness, balanceInterval, discovered, newTopics, newClusterId, maxMetadataBytes, balancer);
     }
-
-    /** Returns settings for a controller whose only background duty is fencing. */
-    public static ControllerConfig of(LivenessConfig liveness) {
-        return new ControllerConfig(
-                liveness,
-                Duration.ZERO,
-                List.of(),
-                NewTopicDefaults.NONE,
-                Optional.empty(),
-                () -> Long.MAX_VALUE,
-                image -> BalancerSettings.DEFAULT.withMode(BalancerSettings.Mode.OFF));
-    }
 }

@@ -2,15 +2,10 @@ package io.braid.quorum;
 
 import java.io.IOException;
 import java.io.Reader;
-import java.io.StringWriter;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.OptionalInt;
 import java.util.Properties;
 
@@ -51,26 +46,7 @@ final class ControllerIdentity {
     /** Writes a new file, fsyncs it, and renames it over the old one. */
     static void write(Path directory, int nodeId, int generation) throws IOException {
         Files.createDirectories(directory);
-        StringWriter text = new StringWriter();
-        text.append("version=").append(VERSION).append('\n');
-        text.append("node.id=").append(Integer.toString(nodeId)).append('\n');
-        text.append("generation=").append(Integer.toString(generation)).append('\n');
-        Path unfinished = directory.resolve(FILE_NAME + ".tmp");
-        try (FileChannel channel = FileChannel.open(
-                unfinished,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
-            channel.force(true);
-        }
-        Files.move(
-                unfinished,
-                directory.resolve(FILE_NAME),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        String text = "version=" + VERSION + "\nnode.id=" + nodeId + "\ngeneration=" + generation + "\n";
+        MetadataFiles.replace(directory.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -45,34 +44,14 @@ public final class ControllerServer implements AutoCloseable {
     }
 
     /**
-     * Binds the listener and starts serving. Blocks until it is bound.
+     * Binds the listener before the service exists, and blocks until it is bound. Until {@link #serve} is called,
+     * quorum status responses report whether this controller is blank, which is how a new quorum forms. All other
+     * requests get NOT_CONTROLLER.
      *
      * @param group event loops that the caller owns; separate from those of the broker listeners, so that
      *     heartbeats are never delayed
      * @throws IOException if the address cannot be bound; the message includes host and port
      */
-    public static ControllerServer bind(
-            ControllerService service, ServerConfig config, EventLoopGroup group, NetworkListener listener)
-            throws IOException {
-        ControllerServer server = bind(-1, () -> false, config, group, listener);
-        server.serve(service);
-        return server;
-    }
-
-    /**
-     * Binds the listener before the service exists, and blocks until it is bound. Until {@link #serve} is called,
-     * quorum status responses report whether this controller is blank, which is how a new quorum forms. All other
-     * requests get NOT_CONTROLLER.
-     *
-     * @param blank whether this controller has never been part of a quorum
-     * @throws IOException if the address cannot be bound; the message includes host and port
-     */
-    public static ControllerServer bind(
-            int nodeId, BooleanSupplier blank, ServerConfig config, EventLoopGroup group, NetworkListener listener)
-            throws IOException {
-        return bind(new StartingController(nodeId, blank, Optional.empty()), KafkaApis.NONE, config, group, listener);
-    }
-
     static ControllerServer bind(
             StartingController starting,
             KafkaApis kafka,

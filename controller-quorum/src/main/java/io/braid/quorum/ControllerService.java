@@ -73,11 +73,6 @@ public final class ControllerService implements AutoCloseable {
     private boolean leading;
     private long lastTickNs;
 
-    /** Creates a controller whose only background duty is fencing. */
-    public ControllerService(QuorumNode node, LivenessConfig liveness) {
-        this(node, ControllerConfig.of(liveness));
-    }
-
     public ControllerService(QuorumNode node, ControllerConfig config) {
         this.runtime = node.runtime();
         this.lastTickNs = runtime.nowNs();

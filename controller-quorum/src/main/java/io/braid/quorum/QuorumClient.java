@@ -37,12 +37,8 @@ public final class QuorumClient implements AutoCloseable {
      * @param host the host of any controller's listener
      * @param group event loops that the caller owns
      * @param timeout how long to keep retrying an operation
+     * @param options for controller listeners that use TLS
      */
-    public QuorumClient(String host, int port, EventLoopGroup group, Duration timeout) {
-        this(host, port, group, timeout, ConnectOptions.DEFAULT);
-    }
-
-    /** Creates a client with connection options, for controller listeners that use TLS. */
     public QuorumClient(String host, int port, EventLoopGroup group, Duration timeout, ConnectOptions options) {
         this.runtime = NodeRuntime.of(group);
         this.group = group;

@@ -30,6 +30,9 @@ public record QuorumConfig(
         int snapshotEntries,
         boolean networked,
         Optional<RaftTls> tls) {
+    /** The default number of entries between snapshots. */
+    public static final int SNAPSHOT_ENTRIES = 50_000;
+
     public QuorumConfig {
         voters = List.copyOf(voters);
         Objects.requireNonNull(directory);
@@ -72,20 +75,12 @@ public record QuorumConfig(
     /** Returns the default configuration. */
     public static QuorumConfig of(Voter self, List<Voter> voters, Path directory) {
         return new QuorumConfig(
-                self, voters, self.host(), directory, Duration.ofMillis(1500), Duration.ofMillis(3000), 50_000);
-    }
-
-    /** Returns a copy with the Raft port open, and with TLS if certificates are given. */
-    public QuorumConfig networked(Optional<? extends RaftTls> withTls) {
-        return new QuorumConfig(
                 self,
                 voters,
-                bindHost,
+                self.host(),
                 directory,
-                electionTimeoutMin,
-                electionTimeoutMax,
-                snapshotEntries,
-                true,
-                withTls.map(RaftTls.class::cast));
+                Duration.ofMillis(1500),
+                Duration.ofMillis(3000),
+                SNAPSHOT_ENTRIES);
     }
 }

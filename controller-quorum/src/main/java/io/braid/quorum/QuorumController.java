@@ -64,15 +64,6 @@ public final class QuorumController implements AutoCloseable {
             ConnectOptions peers,
             List<ControllerDiscovery.Seed> seeds,
             ControllerServer.KafkaApis kafka) {
-        /** Creates settings without discovery and Kafka APIs. */
-        public Settings(
-                QuorumConfig raft,
-                ServerConfig listener,
-                ControllerConfig service,
-                Duration bootstrapTimeout,
-                ConnectOptions peers) {
-            this(raft, listener, service, bootstrapTimeout, peers, List.of(), ControllerServer.KafkaApis.NONE);
-        }
 
         public Settings {
             seeds = List.copyOf(seeds);

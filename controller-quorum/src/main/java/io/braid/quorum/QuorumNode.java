@@ -83,13 +83,6 @@ public final class QuorumNode implements AutoCloseable {
         return new QuorumNode(runtime, config, raft, topics, fatal);
     }
 
-    /** Starts the node on Apache Ratis, with the default settings for topic files. */
-    public static QuorumNode start(NodeRuntime runtime, QuorumConfig config, FatalListener fatal) throws IOException {
-        TopicStore topics = new TopicStore(
-                runtime, config.directory(), TopicStore.Settings.DEFAULT, e -> fatal.onFatal(e.getMessage(), e));
-        return start(runtime, config, RaftMember.RATIS, topics, fatal);
-    }
-
     NodeRuntime runtime() {
         return runtime;
     }

@@ -28,16 +28,8 @@ public final class SocketControllerChannel implements ControllerChannel {
     private final ReconnectingLink commands = newLane();
 
     /** Creates a channel to a controller whose node id is unknown. */
-    public SocketControllerChannel(String host, int port, EventLoopGroup group) {
-        this(host, port, group, ConnectOptions.DEFAULT);
-    }
-
     public SocketControllerChannel(String host, int port, EventLoopGroup group, ConnectOptions options) {
         this(-1, host, port, group, options);
-    }
-
-    public SocketControllerChannel(ControllerImage controller, EventLoopGroup group) {
-        this(controller, group, ConnectOptions.DEFAULT);
     }
 
     public SocketControllerChannel(ControllerImage controller, EventLoopGroup group, ConnectOptions options) {

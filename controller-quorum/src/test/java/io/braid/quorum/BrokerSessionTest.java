@@ -9,6 +9,7 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.protocol.Api;
+import io.braid.protocol.network.ConnectOptions;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
@@ -58,8 +59,7 @@ class BrokerSessionTest {
 
     @BeforeEach
     void startController() throws Exception {
-        node = QuorumNode.start(
-                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected);
+        node = TestClusters.node(QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected);
         node.ready().get(60, TimeUnit.SECONDS);
         startService(0);
     }
@@ -103,7 +103,7 @@ class BrokerSessionTest {
                 closed.incrementAndGet();
             }
         };
-        server = ControllerServer.bind(1, () -> false, ServerConfig.of("CONTROLLER", "127.0.0.1", 0), group, counts);
+        server = TestClusters.server(1, ServerConfig.of("CONTROLLER", "127.0.0.1", 0), group, counts);
         BrokerSession session = start(1, false);
         TestQuorum.await("the broker does not retry", () -> responded.get() >= 5);
         assertThat(session.ready()).isNotDone();
@@ -113,9 +113,9 @@ class BrokerSessionTest {
     }
 
     private void startService(int port) throws Exception {
-        service = new ControllerService(node, QUICK);
-        server = ControllerServer.bind(
-                service, ServerConfig.of("CONTROLLER", "127.0.0.1", port), group, NetworkListener.NONE);
+        service = TestClusters.service(node, QUICK);
+        server = TestClusters.server(-1, ServerConfig.of("CONTROLLER", "127.0.0.1", port), group, NetworkListener.NONE);
+        server.serve(service);
     }
 
     @AfterEach
@@ -299,8 +299,8 @@ class BrokerSessionTest {
 
     /** Returns a channel to the controller that counts and delays the parts of snapshots. */
     private ControllerChannel observed(AtomicInteger parts, long delayMs) {
-        ControllerChannel socket =
-                new SocketControllerChannel("127.0.0.1", server.localAddress().getPort(), group);
+        ControllerChannel socket = new SocketControllerChannel(
+                "127.0.0.1", server.localAddress().getPort(), group, ConnectOptions.DEFAULT);
         return new FunctionChannel(
                 request -> socket.send(request, Duration.ofSeconds(30)).thenCompose(response -> {
                     boolean part = response instanceof FetchMetadataResponse fetched && fetched.snapshotVersion() >= 0;
@@ -402,8 +402,7 @@ class BrokerSessionTest {
                 defaults.retryBackoff(),
                 defaults.commandTimeout(),
                 peers);
-        BrokerSession session = BrokerSession.start(
-                NodeRuntime.SYSTEM, config, TestClusters.storage(directory), controllers, TestClusters::unexpected);
+        BrokerSession session = TestClusters.session(config, TestClusters.storage(directory), controllers);
         sessions.add(session);
         session.ready().get(60, TimeUnit.SECONDS);
         return session;
@@ -412,13 +411,9 @@ class BrokerSessionTest {
     private BrokerSession start(SessionConfig config, boolean local) {
         ControllerChannel channel = local
                 ? service.channel()
-                : new SocketControllerChannel("127.0.0.1", server.localAddress().getPort(), group);
-        BrokerSession session = BrokerSession.start(
-                NodeRuntime.SYSTEM,
-                config,
-                TestClusters.storage(directory),
-                List.of(channel),
-                TestClusters::unexpected);
+                : new SocketControllerChannel(
+                        "127.0.0.1", server.localAddress().getPort(), group, ConnectOptions.DEFAULT);
+        BrokerSession session = TestClusters.session(config, TestClusters.storage(directory), List.of(channel));
         sessions.add(session);
         return session;
     }

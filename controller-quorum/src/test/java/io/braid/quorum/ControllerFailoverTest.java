@@ -3,7 +3,6 @@ package io.braid.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.CommandResult;
-import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,8 +56,7 @@ class ControllerFailoverTest {
                 TestClusters.registration(9), Duration.ofMillis(100), NEVER, Duration.ofMillis(20), NEVER);
         try (TestQuorum quorum =
                         new TestQuorum(directory, 3).sessionTimeout(NEVER).startAll();
-                BrokerSession session = BrokerSession.start(
-                        NodeRuntime.SYSTEM,
+                BrokerSession session = TestClusters.session(
                         config,
                         TestClusters.storage(directory),
                         quorum.configured().stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.image.ControllerImage;
+import io.braid.protocol.network.ConnectOptions;
 import io.braid.quorum.message.AlterQuorumRequest;
 import io.braid.quorum.message.AlterQuorumResponse;
 import io.braid.quorum.message.QuorumInfo;
@@ -175,7 +176,8 @@ class ControllersReplacedTest {
     /** Changes the quorum as the command line does. */
     private AlterQuorumResponse alter(AlterQuorumRequest request) throws Exception {
         int port = quorum.all().get(0).address().getPort();
-        try (QuorumClient client = new QuorumClient("127.0.0.1", port, group, Duration.ofSeconds(60))) {
+        try (QuorumClient client =
+                new QuorumClient("127.0.0.1", port, group, Duration.ofSeconds(60), ConnectOptions.DEFAULT)) {
             return client.alter(request);
         }
     }

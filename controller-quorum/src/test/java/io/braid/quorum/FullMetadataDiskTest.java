@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.image.TopicImage;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,8 +105,7 @@ class FullMetadataDiskTest {
     }
 
     private QuorumNode start() throws Exception {
-        QuorumNode node = QuorumNode.start(
-                NodeRuntime.SYSTEM,
+        QuorumNode node = TestClusters.node(
                 QuorumConfig.single(1, "127.0.0.1", 0, disk.resolve("metadata")),
                 (reason, cause) -> fatal.compareAndSet(null, reason));
         node.ready().get(60, TimeUnit.SECONDS);

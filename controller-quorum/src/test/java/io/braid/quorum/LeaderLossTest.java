@@ -2,7 +2,6 @@ package io.braid.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -120,8 +119,7 @@ class LeaderLossTest {
     private static QuorumNode start(int id, List<String> setup, Duration timeout, Duration maxTimeout)
             throws IOException {
         List<Voter> voters = voters(setup);
-        return QuorumNode.start(
-                NodeRuntime.SYSTEM,
+        return TestClusters.node(
                 new QuorumConfig(
                         voters.get(id - 1),
                         voters,

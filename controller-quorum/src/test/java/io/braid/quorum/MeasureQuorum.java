@@ -1,7 +1,6 @@
 package io.braid.quorum;
 
 import io.braid.controller.CommandResult;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -23,16 +22,14 @@ final class MeasureQuorum {
         Files.createDirectories(directory);
         long base = usedHeap();
         long started = System.nanoTime();
-        QuorumNode node = QuorumNode.start(
-                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
+        QuorumNode node = TestClusters.node(QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
         say("start returns", started);
         node.ready().get();
         say("start to ready", started);
         long epoch = TestClusters.createWithOneBroker(node);
         say("start to registered and unfenced", started);
-        ControllerService service = new ControllerService(node, LivenessConfig.DEFAULT);
-        BrokerSession session = BrokerSession.start(
-                NodeRuntime.SYSTEM,
+        ControllerService service = TestClusters.service(node, LivenessConfig.DEFAULT);
+        BrokerSession session = TestClusters.session(
                 SessionConfig.of(TestClusters.registration(1)),
                 TestClusters.storage(directory),
                 List.of(service.channel()));
@@ -80,8 +77,7 @@ final class MeasureQuorum {
         node.close();
         say("close", at);
         at = System.nanoTime();
-        node = QuorumNode.start(
-                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
+        node = TestClusters.node(QuorumConfig.single(1, "127.0.0.1", 0, directory), MeasureQuorum::fatal);
         say("restart returns", at);
         node.ready().get();
         say("restart to ready", at);

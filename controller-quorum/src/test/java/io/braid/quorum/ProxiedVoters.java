@@ -2,7 +2,6 @@ package io.braid.quorum;
 
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,8 +52,7 @@ abstract class ProxiedVoters {
             int port = id == self ? ports.get(id - 1) : proxies.get(id - 1).port();
             voters.add(new Voter(id, 0, "127.0.0.1", port));
         }
-        return QuorumNode.start(
-                NodeRuntime.SYSTEM,
+        return TestClusters.node(
                 new QuorumConfig(
                         voters.get(self - 1),
                         voters,

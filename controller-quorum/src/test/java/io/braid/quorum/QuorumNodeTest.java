@@ -10,7 +10,6 @@ import io.braid.controller.Proposal;
 import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
-import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,8 +226,7 @@ class QuorumNodeTest {
     private QuorumNode start(int snapshotEntries) throws Exception {
         Voter self = new Voter(1, 0, "127.0.0.1", 0);
         QuorumConfig defaults = QuorumConfig.of(self, List.of(self), directory);
-        QuorumNode node = QuorumNode.start(
-                NodeRuntime.SYSTEM,
+        QuorumNode node = TestClusters.node(
                 new QuorumConfig(
                         self,
                         defaults.voters(),

@@ -8,7 +8,6 @@ import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.disk.DurableFiles;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,8 +196,8 @@ class RatisInstallationTest {
     }
 
     private void run(ThrowingConsumer<QuorumNode> action) throws Exception {
-        try (QuorumNode node = QuorumNode.start(
-                NodeRuntime.SYSTEM, QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected)) {
+        try (QuorumNode node =
+                TestClusters.node(QuorumConfig.single(1, "127.0.0.1", 0, directory), TestClusters::unexpected)) {
             node.ready().get();
             action.accept(node);
         }

@@ -3,6 +3,7 @@ package io.braid.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.protocol.network.ConnectOptions;
 import io.braid.quorum.message.QuorumStatusRequest;
 import io.braid.quorum.message.QuorumStatusResponse;
 import io.netty.channel.EventLoopGroup;
@@ -26,7 +27,8 @@ class SilentHostsTest extends ProxiedVoters {
         toClose.add(() -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly());
         TestQuorum quorum = opened(new TestQuorum(directory, 1)).startAll();
         QuietProxy proxy = opened(new QuietProxy(quorum.leader().address().getPort()));
-        SocketControllerChannel channel = opened(new SocketControllerChannel("127.0.0.1", proxy.port(), group));
+        SocketControllerChannel channel =
+                opened(new SocketControllerChannel("127.0.0.1", proxy.port(), group, ConnectOptions.DEFAULT));
         assertThat(status(channel, 60_000)).isInstanceOf(QuorumStatusResponse.class);
         proxy.silence();
         assertThatThrownBy(() -> status(channel, 100)).hasMessageContaining("got no response within");

@@ -6,11 +6,18 @@ import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.NewTopic;
+import io.braid.controller.NewTopicDefaults;
 import io.braid.controller.PoolPolicy;
+import io.braid.controller.balance.BalancerSettings;
 import io.braid.image.Endpoint;
 import io.braid.image.FeatureRange;
+import io.braid.protocol.network.NetworkListener;
+import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,5 +97,47 @@ final class TestClusters {
     /** Returns storage for one broker session, which keeps no copy. */
     static BrokerSession.Storage storage(Path parent) {
         return new BrokerSession.Storage(store(parent.resolve("broker-" + Uuid.randomUuid())), Optional.empty());
+    }
+
+    /** Starts a node on Apache Ratis, with the default settings for topic files. */
+    static QuorumNode node(QuorumConfig config, QuorumNode.FatalListener fatal) throws IOException {
+        TopicStore topics = new TopicStore(
+                NodeRuntime.SYSTEM,
+                config.directory(),
+                TopicStore.Settings.DEFAULT,
+                e -> fatal.onFatal(e.getMessage(), e));
+        return QuorumNode.start(NodeRuntime.SYSTEM, config, RaftMember.RATIS, topics, fatal);
+    }
+
+    /** Returns a controller whose only background duty is fencing. */
+    static ControllerService service(QuorumNode node, LivenessConfig liveness) {
+        return new ControllerService(
+                node,
+                new ControllerConfig(
+                        liveness,
+                        Duration.ZERO,
+                        List.of(),
+                        NewTopicDefaults.NONE,
+                        Optional.empty(),
+                        () -> Long.MAX_VALUE,
+                        image -> BalancerSettings.DEFAULT.withMode(BalancerSettings.Mode.OFF)));
+    }
+
+    /** Binds a listener whose controller has not started yet. */
+    static ControllerServer server(int nodeId, ServerConfig config, EventLoopGroup group, NetworkListener listener)
+            throws IOException {
+        StartingController starting = new StartingController(nodeId, () -> false, Optional.empty());
+        return ControllerServer.bind(starting, ControllerServer.KafkaApis.NONE, config, group, listener);
+    }
+
+    /** Starts a session that keeps to the given controllers. */
+    static BrokerSession session(
+            SessionConfig config, BrokerSession.Storage storage, List<ControllerChannel> controllers) {
+        return BrokerSession.start(
+                NodeRuntime.SYSTEM,
+                config,
+                storage,
+                new KnownControllers(controllers, Optional.empty()),
+                TestClusters::unexpected);
     }
 }

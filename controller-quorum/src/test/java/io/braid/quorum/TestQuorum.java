@@ -164,7 +164,9 @@ final class TestQuorum implements AutoCloseable {
                                 () -> Long.MAX_VALUE,
                                 image -> BalancerSettings.DEFAULT.withMode(BalancerSettings.Mode.OFF)),
                         bootstrapTimeout,
-                        ConnectOptions.DEFAULT),
+                        ConnectOptions.DEFAULT,
+                        List.of(),
+                        ControllerServer.KafkaApis.NONE),
                 RaftMember.RATIS,
                 topics,
                 group,
@@ -293,7 +295,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     ControllerChannel channel(ControllerImage controller) {
-        ControllerChannel channel = new SocketControllerChannel(controller, group);
+        ControllerChannel channel = new SocketControllerChannel(controller, group, ConnectOptions.DEFAULT);
         toClose.add(channel::close);
         return channel;
     }
@@ -319,7 +321,7 @@ final class TestQuorum implements AutoCloseable {
     BrokerSession session(int brokerId, Duration commandTimeout) {
         SessionConfig defaults = SessionConfig.of(TestClusters.registration(brokerId));
         List<ControllerChannel> channels = new ArrayList<>();
-        configured.forEach(c -> channels.add(new SocketControllerChannel(c, group)));
+        configured.forEach(c -> channels.add(new SocketControllerChannel(c, group, ConnectOptions.DEFAULT)));
         BrokerSession session = BrokerSession.start(
                 NodeRuntime.SYSTEM,
                 new SessionConfig(
@@ -330,7 +332,7 @@ final class TestQuorum implements AutoCloseable {
                         commandTimeout),
                 TestClusters.storage(directory),
                 channels,
-                c -> new SocketControllerChannel(c, group),
+                c -> new SocketControllerChannel(c, group, ConnectOptions.DEFAULT),
                 TestClusters::unexpected);
         toClose.add(session::close);
         return session;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.controller.CommandResult;
 import io.braid.controller.RequestId;
 import io.braid.image.ClusterImage;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,8 +38,7 @@ class ThreeVotersTest {
         }
         for (Voter voter : voters) {
             QuorumConfig defaults = QuorumConfig.of(voter, voters, directory.resolve("node-" + voter.nodeId()));
-            nodes.add(QuorumNode.start(
-                    NodeRuntime.SYSTEM,
+            nodes.add(TestClusters.node(
                     new QuorumConfig(
                             voter,
                             voters,

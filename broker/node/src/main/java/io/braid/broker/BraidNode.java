@@ -33,6 +33,7 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.BrokerSession;
 import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConnector;
+import io.braid.quorum.QuorumController;
 import io.braid.quorum.SocketControllerChannel;
 import io.braid.quorum.TopicStore;
 import io.netty.channel.EventLoopGroup;
@@ -49,6 +50,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,9 +82,10 @@ public final class BraidNode implements AutoCloseable {
     private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicReference<String> fatal = new AtomicReference<>();
+    private final CompletableFuture<Void> controllerFailure = new CompletableFuture<>();
     private volatile boolean serving;
     private volatile BrokerSession.Storage storage;
-    private ControllerRole controller;
+    private QuorumController controller;
     private ArchiveRole archive;
     private BrokerRole broker;
     private AdminServer admin;
@@ -288,7 +291,7 @@ public final class BraidNode implements AutoCloseable {
                     topics,
                     controllerLoops,
                     metrics.requests(),
-                    this::onFatal));
+                    this::onControllerFailed));
             if (!config.node().isBroker()) { // a broker reports its own certificates
                 controller.reportCertificateExpiry(expiry::firstExpiryMs);
             }
@@ -297,7 +300,7 @@ public final class BraidNode implements AutoCloseable {
         } else {
             metrics.bind(Metric.QUORUM_LEADER, () -> -1);
         }
-        topicGauges(metrics, topics, controller == null ? metadata::image : controller::image);
+        topicGauges(metrics, topics, controller == null ? metadata::image : controller.node()::image);
         if (config.node().isBroker()) {
             broker = opened(Uninterrupted.call(
                     runtime,
@@ -318,7 +321,7 @@ public final class BraidNode implements AutoCloseable {
             register(evidence, metas.get(0), controllerLoops, security.peers().controllers());
         }
         if (controller != null) {
-            controller.awaitReady();
+            ControllerRole.awaitReady(controller, controllerFailure);
             OwnerOnly.restrict(MetadataStorage.controllerDirectory(config)); // files from a first start
         }
         if (broker != null) {
@@ -517,9 +520,9 @@ public final class BraidNode implements AutoCloseable {
     }
 
     private void quorumGauges(NodeMetrics metrics) {
-        metrics.bind(Metric.QUORUM_LEADER, () -> controller.info().leaderId());
-        metrics.bind(Metric.QUORUM_TERM, () -> controller.info().leaderEpoch());
-        metrics.bind(Metric.QUORUM_COMMIT_INDEX, () -> controller.info().commitIndex());
+        metrics.bind(Metric.QUORUM_LEADER, () -> controller.node().info().leaderId());
+        metrics.bind(Metric.QUORUM_TERM, () -> controller.node().info().leaderEpoch());
+        metrics.bind(Metric.QUORUM_COMMIT_INDEX, () -> controller.node().info().commitIndex());
     }
 
     private Optional<String> notReady() {
@@ -529,6 +532,11 @@ public final class BraidNode implements AutoCloseable {
     /** Returns the fatal error that requires the node to stop, if there is one. */
     Optional<String> failure() {
         return Optional.ofNullable(fatal.get());
+    }
+
+    private void onControllerFailed(String reason, Throwable cause) {
+        controllerFailure.completeExceptionally(new IOException(reason, cause));
+        onFatal(reason, cause);
     }
 
     private void onFatal(String reason, Throwable cause) {

@@ -9,14 +9,11 @@ import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.tls.ClusterTls;
 import io.braid.controller.NewTopic;
 import io.braid.controller.NewTopicDefaults;
-import io.braid.image.ClusterImage;
 import io.braid.image.ControllerImage;
 import io.braid.protocol.network.ConnectionQuota;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.runtime.NodeRuntime;
-import io.braid.quorum.BalancerActivity;
-import io.braid.quorum.ControllerChannel;
 import io.braid.quorum.ControllerConfig;
 import io.braid.quorum.ControllerDiscovery;
 import io.braid.quorum.LivenessConfig;
@@ -26,11 +23,8 @@ import io.braid.quorum.QuorumNode;
 import io.braid.quorum.RaftTls;
 import io.braid.quorum.TopicStore;
 import io.braid.quorum.Voter;
-import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
-import io.braid.quorum.message.QuorumInfo;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,21 +33,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 
-/** The controller in this process: a voter of the metadata quorum and its listener for brokers. Thread-safe. */
-final class ControllerRole implements AutoCloseable {
+/** Starts the controller in this process: a voter of the metadata quorum and its listener for brokers. */
+final class ControllerRole {
     private static final long READY_TIMEOUT_S = 120;
 
-    private final QuorumController controller;
-
-    private final CompletableFuture<Void> stopped;
-
-    /** @param stopped completes exceptionally after a fatal error in the controller */
-    private ControllerRole(QuorumController controller, CompletableFuture<Void> stopped) {
-        this.controller = controller;
-        this.stopped = stopped;
-    }
+    private ControllerRole() {}
 
     /**
      * Binds the listener, queries the other controllers if the directory is empty, and starts the voter. Blocks, but
@@ -61,7 +46,7 @@ final class ControllerRole implements AutoCloseable {
      *
      * @param group the listener's event loops, which are separate from those for clients
      */
-    static ControllerRole start(
+    static QuorumController start(
             NodeRuntime runtime,
             NodeConfig config,
             NodePlatform platform,
@@ -74,7 +59,7 @@ final class ControllerRole implements AutoCloseable {
             QuorumNode.FatalListener fatal)
             throws IOException, InterruptedException {
         HostPort at = config.listeners().controller();
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
+
         ControllerTools tools = new ControllerTools(runtime, config);
         QuorumController controller = QuorumController.start(
                 new QuorumController.Settings(
@@ -91,21 +76,18 @@ final class ControllerRole implements AutoCloseable {
                 topics,
                 group,
                 network,
-                (reason, cause) -> {
-                    stopped.completeExceptionally(new IOException(reason, cause));
-                    fatal.onFatal(reason, cause);
-                });
+                fatal);
         tools.serve(controller);
-        return new ControllerRole(controller, stopped);
+        return controller;
     }
 
-    /** Lets the brokers include this node's certificates in their health reports. */
-    void reportCertificateExpiry(LongSupplier expiryMs) {
-        controller.reportCertificateExpiry(expiryMs);
-    }
-
-    /** Waits until the cluster exists. On the very first start, the first elected leader creates it. */
-    void awaitReady() throws IOException, InterruptedException {
+    /**
+     * Waits until the cluster exists. On the very first start, the first elected leader creates it.
+     *
+     * @param stopped completes exceptionally after a fatal error in the controller
+     */
+    static void awaitReady(QuorumController controller, CompletableFuture<Void> stopped)
+            throws IOException, InterruptedException {
         try {
             CompletableFuture.anyOf(controller.node().clustered(), stopped).get(READY_TIMEOUT_S, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
@@ -117,42 +99,6 @@ final class ControllerRole implements AutoCloseable {
                             + " s; start the other controllers and check that they can reach raft.listener",
                     e);
         }
-    }
-
-    /** Returns an in-process channel from the broker to this controller. */
-    ControllerChannel channel() {
-        return controller.channel();
-    }
-
-    void onDiskState(DiskState state) {
-        controller.onDiskState(state);
-    }
-
-    BalancerActivity balancer() {
-        return controller.balancer();
-    }
-
-    ClusterImage image() {
-        return controller.node().image();
-    }
-
-    InetSocketAddress address() {
-        return controller.address();
-    }
-
-    /** Returns this controller's view of the quorum. */
-    QuorumInfo info() {
-        return controller.node().info();
-    }
-
-    @Override
-    public void close() {
-        controller.close();
-    }
-
-    /** Returns the configured or discovered controllers; empty for a single-node quorum. */
-    List<ControllerImage> configured() {
-        return controller.configured();
     }
 
     static ControllerImage named(QuorumVoter voter) {
@@ -213,15 +159,16 @@ final class ControllerRole implements AutoCloseable {
         }
         // The voters of the Raft group come from the service's list of controllers.
         Voter self = new Voter(nodeId, 0, raft.host(), raft.port());
-        List<Voter> voters = List.of(self);
+        Duration timeout = Duration.ofMillis(quorum.electionTimeoutMs());
         return new QuorumConfig(
-                        self,
-                        voters,
-                        raft.host(),
-                        directory,
-                        Duration.ofMillis(quorum.electionTimeoutMs()),
-                        Duration.ofMillis(2L * quorum.electionTimeoutMs()),
-                        QuorumConfig.of(self, voters, directory).snapshotEntries())
-                .networked(tls);
+                self,
+                List.of(self),
+                raft.host(),
+                directory,
+                timeout,
+                timeout.multipliedBy(2),
+                QuorumConfig.SNAPSHOT_ENTRIES,
+                true,
+                tls);
     }
 }
