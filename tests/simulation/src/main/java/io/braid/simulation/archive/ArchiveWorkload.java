@@ -38,7 +38,6 @@ public final class ArchiveWorkload extends Actor implements Workload {
     private final BackupOperator operator;
     private final RewoundTopic rewound;
     private final List<String> orphans = new ArrayList<>();
-    private SimProcess producer;
 
     public ArchiveWorkload(Cluster cluster) {
         super(cluster);
@@ -91,7 +90,7 @@ public final class ArchiveWorkload extends Actor implements Workload {
 
     @Override
     public void start() throws Exception {
-        producer = trimmed.start();
+        trimmed.start();
         store.setFaulty(true);
     }
 
@@ -129,11 +128,6 @@ public final class ArchiveWorkload extends Actor implements Workload {
     @Override
     public void heal() {
         store.setFaulty(false);
-    }
-
-    @Override
-    public void drain() throws Exception {
-        world.await("the archive's producer", () -> !producer.isAlive());
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.braid.client.producer.Producer;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 
@@ -17,10 +16,10 @@ final class TrimmedTopic extends Actor {
         history = cluster.ledger.add("archive.trimmed", 3);
     }
 
-    /** Creates the topic, and returns its producer. */
-    SimProcess start() throws Exception {
+    /** Creates the topic, and starts its producer. */
+    void start() throws Exception {
         cluster.topics.create(history.name, history.partitions);
-        return world.spawn("archive-producer", () -> {
+        world.spawnWriter("archive-producer", () -> {
             SeededRandom random = world.random(history.name);
             try (Producer<String, String> producer =
                     Cluster.braidProducer(cluster.bootstrap()).build()) {

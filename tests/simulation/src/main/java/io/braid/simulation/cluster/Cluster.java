@@ -123,6 +123,12 @@ public final class Cluster {
                 .toList());
     }
 
+    /** Waits until all nodes serve, and have applied a version of the metadata. */
+    public void awaitMetadata(long version) throws Exception {
+        world.await("all brokers to apply metadata version " + version, () -> machines.stream()
+                .allMatch(machine -> machine.isServing() && machine.image().version() >= version));
+    }
+
     public Machine machine(int id) {
         return machines.get(id - 1);
     }

@@ -15,7 +15,7 @@ public interface Workload {
     /** Ends this workload's faults. The actions have returned, and the clients keep writing for a moment. */
     default void heal() throws Exception {}
 
-    /** Waits for this workload's writers, which stop when {@link World#isWriting} becomes false. */
+    /** Makes this workload's last changes, and waits for its background work. The writers have finished; see {@link World#stopWriting}. */
     default void drain() throws Exception {}
 
     /** Waits for the readers and checks the final state. */

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -38,10 +39,14 @@ public final class World {
     private final long seed;
     private final Set<String> features;
     private final List<SimProcess> clients = new ArrayList<>();
+    private final List<Writer> writers = new ArrayList<>();
+
     private boolean writing = true;
     private long faults;
     private int activeFaults;
     private long lastFaultMs;
+
+    private record Writer(String name, BooleanSupplier finished) {}
 
     /** @param lines receives the trace; may be null */
     public World(long seed, Set<String> features, Consumer<String> lines) {
@@ -70,8 +75,18 @@ public final class World {
         return writing;
     }
 
-    public void stopWriting() {
+    /** Makes {@link #isWriting} false, and waits for all writers. */
+    public void stopWriting() throws Exception {
         writing = false;
+        awaitNone(() -> writers.stream()
+                .filter(writer -> !writer.finished.getAsBoolean())
+                .map(writer -> writer.name + " to finish")
+                .toList());
+    }
+
+    /** Registers a writer that {@link #stopWriting} waits for. */
+    public void addWriter(String name, BooleanSupplier finished) {
+        writers.add(new Writer(name, finished));
     }
 
     /** Returns the true time since the start, which no machine's clock shows. */
@@ -134,6 +149,13 @@ public final class World {
             task.run();
             process.kill();
         });
+        return process;
+    }
+
+    /** Like {@link #spawn}, for a writer whose task must return once {@link #isWriting} is false. */
+    public SimProcess spawnWriter(String name, SimProcess.Task task) {
+        SimProcess process = spawn(name, task);
+        addWriter(name, () -> !process.isAlive());
         return process;
     }
 

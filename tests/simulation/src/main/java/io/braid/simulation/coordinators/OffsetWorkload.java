@@ -8,7 +8,6 @@ import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,7 +23,6 @@ public final class OffsetWorkload extends Actor implements Workload {
     private final SeededRandom random;
     private final List<TopicHistory> topics = new ArrayList<>();
     private Committer committer;
-    private SimProcess process;
 
     public OffsetWorkload(Cluster cluster) {
         super(cluster);
@@ -69,7 +67,7 @@ public final class OffsetWorkload extends Actor implements Workload {
         topics.addAll(cluster.ledger.shared());
         cluster.admin().listConsumerGroupOffsets(GROUP).all().get(); // Creates the offsets topic.
         committer = new Committer(cluster, GROUP, topics);
-        process = world.spawn(GROUP, committer::run);
+        world.spawnWriter(GROUP, committer::run);
     }
 
     @Override
@@ -82,10 +80,5 @@ public final class OffsetWorkload extends Actor implements Workload {
                     cluster.changes().delete(topic.name);
                     cluster.topics.create(topic.name, topic.partitions);
                 }));
-    }
-
-    @Override
-    public void drain() throws Exception {
-        world.await("the offsets to settle", () -> !process.isAlive());
     }
 }

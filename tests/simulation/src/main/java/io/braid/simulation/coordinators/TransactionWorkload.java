@@ -6,7 +6,6 @@ import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.kernel.SimProcess;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +27,7 @@ public final class TransactionWorkload extends Actor implements Workload {
     private static final long REQUEST_TIMEOUT_MS = 30_000;
 
     private final Map<String, SimProcess> newest = new TreeMap<>();
-    private final List<SimProcess> producers = new ArrayList<>();
+    private int started;
     private long interventionMs = Long.MIN_VALUE;
 
     public TransactionWorkload(Cluster cluster) {
@@ -48,9 +47,8 @@ public final class TransactionWorkload extends Actor implements Workload {
 
     private void startProducer(String id) {
         if (world.isWriting()) {
-            String name = id + "-" + producers.size();
-            newest.put(id, world.spawn(name, () -> produce(id, world.random(name))));
-            producers.add(newest.get(id));
+            String name = id + "-" + started++;
+            newest.put(id, world.spawnWriter(name, () -> produce(id, world.random(name))));
         }
     }
 
@@ -151,7 +149,7 @@ public final class TransactionWorkload extends Actor implements Workload {
 
     @Override
     public void drain() throws Exception {
-        world.await("the transactional producers", () -> producers.stream().noneMatch(SimProcess::isAlive));
+
         for (String id : IDS) {
             world.run(id + "-last", "a commit by " + id, () -> commitOnce(id));
         }

@@ -4,7 +4,6 @@ import io.braid.image.TopicImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +33,6 @@ final class Customers extends Actor {
 
     private final SeededRandom random;
     private final List<String> keys = new ArrayList<>();
-    private final List<SimProcess> writers = new ArrayList<>();
 
     Customers(Cluster cluster) {
         super(cluster);
@@ -54,10 +52,10 @@ final class Customers extends Actor {
         for (String topic : IDLE) {
             cluster.topics.create(topic, 1, "compression.type=producer");
         }
-        writers.add(world.spawn("customer-writer", this::write));
+        world.spawnWriter("customer-writer", this::write);
         world.await("the records of the idle topics", () -> records.stream()
                 .anyMatch(record -> !IDLE.contains(record.topic)));
-        writers.add(world.spawn("customer-transactor", this::transact));
+        world.spawnWriter("customer-transactor", this::transact);
     }
 
     /** Selects the customer of an erasure. Half of the customers keep writing afterward. */
@@ -144,10 +142,6 @@ final class Customers extends Actor {
                 newest.removable |= earlier.offset < 0; // The other producer's record may still be stored after it.
             }
         }
-    }
-
-    void drain() throws Exception {
-        world.await("the customers' writers", () -> writers.stream().noneMatch(SimProcess::isAlive));
     }
 
     /** Reads the remaining topics of the cluster or its standby with {@code read_committed}. */

@@ -204,7 +204,7 @@ public final class ErasureWorkload extends Actor implements Workload {
     /** Erases once more, now on idle shards. */
     @Override
     public void drain() throws Exception {
-        customers.drain();
+
         SeededRandom random = world.random("idle erasure");
         eraseKeys(random);
         eraseTopics(random);

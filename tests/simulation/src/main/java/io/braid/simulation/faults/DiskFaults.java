@@ -181,12 +181,7 @@ public final class DiskFaults extends Actor implements Workload {
                 machine.corruptShards.add(shardOf(file));
             }
         }
-        machine.start();
-        if (random.oneIn(2)) {
-            // The node may die after its recovery has found the loss, but before it has left the ISR.
-            Thread.sleep(random.between(1, 30));
-            machine.restart();
-        }
+        Outages.recover(machine, random, 2);
         return machine::start;
     }
 

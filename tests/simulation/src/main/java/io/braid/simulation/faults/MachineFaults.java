@@ -168,12 +168,7 @@ public final class MachineFaults extends Actor implements Workload {
         List<Machine> victims = withOthers(machine, random.oneIn(3));
         victims.forEach(Machine::kill);
         machine.loseCache(random.pick(List.of(0, 30)));
-        machine.start();
-        if (random.oneIn(3)) {
-            // The node may die after its recovery has found the loss, but before it has left the ISR.
-            Thread.sleep(random.between(1, 30));
-            machine.restart();
-        }
+        Outages.recover(machine, random, 3);
         return () -> restart(victims, machine);
     }
 

@@ -93,4 +93,13 @@ public final class Outages extends Actor {
             repair.run();
         });
     }
+
+    /** Starts a node whose disk has lost entries. It may die after its recovery has found the loss, but before it has left the ISR. */
+    static void recover(Machine machine, SeededRandom random, int diesOneIn) throws InterruptedException {
+        machine.start();
+        if (random.oneIn(diesOneIn)) {
+            Thread.sleep(random.between(1, 30));
+            machine.restart();
+        }
+    }
 }

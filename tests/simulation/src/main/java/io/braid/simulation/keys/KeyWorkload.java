@@ -65,7 +65,6 @@ public final class KeyWorkload extends Actor implements Workload {
     private final List<KeyedTopic> topics = new ArrayList<>();
 
     private final Map<String, KeyedTopic> current = new TreeMap<>();
-    private final List<SimProcess> clients = new ArrayList<>();
 
     public KeyWorkload(Cluster cluster) {
         super(cluster);
@@ -133,7 +132,7 @@ public final class KeyWorkload extends Actor implements Workload {
     }
 
     private void spawn(String name, Role role) {
-        clients.add(world.spawn(name, () -> role.run(new KeyLoad(cluster, topics, name))));
+        world.spawnWriter(name, () -> role.run(new KeyLoad(cluster, topics, name)));
     }
 
     private void create(String name, SeededRandom random) throws Exception {
@@ -282,11 +281,6 @@ public final class KeyWorkload extends Actor implements Workload {
     }
 
     @Override
-    public void drain() throws Exception {
-        world.await("the clients of the keyed topics", () -> clients.stream().noneMatch(SimProcess::isAlive));
-    }
-
-    @Override
     public void verify() throws Exception {
         for (KeyedTopic topic : current.values()) {
             world.await(
@@ -294,8 +288,11 @@ public final class KeyWorkload extends Actor implements Workload {
                     () -> audit.isIndexed(topic.image()) || cluster.topics.set(topic.name, INDEX, true));
         }
         List<KeyedTopic> audited = new ArrayList<>(current.values());
-        spawn("key-appender-3", load -> load.appendToAll(List.copyOf(current.values())));
-        drain();
+        KeyLoad last = new KeyLoad(cluster, topics, "key-appender-3");
+        world.run(
+                "key-appender-3",
+                "an append to each keyed topic",
+                () -> last.appendToAll(List.copyOf(current.values())));
         topics.stream().filter(topic -> !topic.writable).forEach(topic -> topic.checks.forEach(Runnable::run));
         audited.addAll(audit.indexed("app.", "restored-"));
         audit.verify(audited);

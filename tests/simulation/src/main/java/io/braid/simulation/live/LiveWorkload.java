@@ -52,13 +52,6 @@ public final class LiveWorkload extends Actor implements Workload {
     }
 
     @Override
-    public void drain() throws Exception {
-        for (LiveWriter writer : writers) {
-            writer.drain();
-        }
-    }
-
-    @Override
     public void verify() throws Exception {
         world.awaitNone(() -> Stream.concat(
                         readers.stream().map(LiveReader::missing),

@@ -8,7 +8,6 @@ import io.braid.protocol.stream.StreamStatus;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import java.util.ArrayList;
@@ -25,7 +24,7 @@ final class LiveWriter extends Actor {
     private final String name;
     private final TopicHistory stream;
     private final SeededRandom random;
-    private final SimProcess process;
+
     private final List<Write> acknowledged = new ArrayList<>();
     private Write pending;
 
@@ -34,7 +33,7 @@ final class LiveWriter extends Actor {
         this.name = name;
         this.stream = stream;
         random = world.random(name);
-        process = world.spawn(name, () -> {
+        world.spawnWriter(name, () -> {
             while (world.isWriting() || pending != null) {
                 nodes.visit(name, random, this::write);
             }
@@ -87,10 +86,6 @@ final class LiveWriter extends Actor {
         }
         cluster.ledger.onStored(write, response.baseOffset());
         return true;
-    }
-
-    void drain() throws Exception {
-        world.await(name + " to finish", () -> !process.isAlive());
     }
 
     /** Describes the records that were acknowledged as duplicates, but that no reader has found. */

@@ -3,6 +3,7 @@ package io.braid.simulation.mirror;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.fetch.OffsetLookups;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Requests;
@@ -14,11 +15,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
@@ -108,14 +109,9 @@ final class Partitions extends Actor {
     }
 
     private long logStart(TopicImage topic, int partition) throws InterruptedException {
-        var earliest = new ListOffsetsRequestData.ListOffsetsPartition()
-                .setPartitionIndex(partition)
-                .setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP);
-        var request = new ListOffsetsRequestData().setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
-        request.topics()
-                .add(new ListOffsetsRequestData.ListOffsetsTopic()
-                        .setName(topic.name())
-                        .setPartitions(List.of(earliest)));
+        var request = OffsetLookups.request(
+                List.of(new TopicPartition(topic.name(), partition)),
+                (name, data) -> data.setTimestamp(ListOffsetsRequest.EARLIEST_TIMESTAMP));
         return send(topic, partition, request, ListOffsetsResponseData.class)
                 .map(response -> response.topics().get(0).partitions().get(0).offset())
                 .orElse(-1L);

@@ -38,7 +38,6 @@ final class Jobs extends Actor {
     private Write distant;
 
     private final Deque<TopicHistory> grown = new ArrayDeque<>();
-    private SimProcess process;
 
     Jobs(Cluster cluster) {
         super(cluster);
@@ -51,7 +50,7 @@ final class Jobs extends Actor {
         create(
                 "c.images",
                 random.pick(List.of(1, WideTopics.MAX_NARROW_PARTITIONS, WideTopics.MAX_NARROW_PARTITIONS + 1)));
-        process = world.spawn("jobs", this::produce);
+        world.spawnWriter("jobs", this::produce);
     }
 
     private void create(String name, int partitions) throws Exception {
@@ -141,9 +140,9 @@ final class Jobs extends Actor {
         return cluster.changes().deleteRecords(last.topic, last.partition, last.offset() + 1);
     }
 
-    /** Waits for the producer, and deletes the records that would block their keys beyond the run. */
+    /** Deletes the records that would block their keys beyond the run. */
     void drain() throws Exception {
-        world.await("the producer of jobs", () -> !process.isAlive());
+
         world.await("the deletion of distant jobs", () -> distant == null || deleteThrough(distant));
     }
 }

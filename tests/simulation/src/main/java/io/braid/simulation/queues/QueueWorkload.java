@@ -85,9 +85,7 @@ public final class QueueWorkload extends Actor implements Workload {
             groups.put(plain.name, plain);
             workers.add(new QueueWorker(cluster, plain, random.oneIn(2)));
         }
-        long version = cluster.image().version();
-        world.await("the groups' settings", () -> cluster.machines.stream()
-                .allMatch(machine -> machine.image().version() >= version));
+        cluster.awaitMetadata(cluster.image().version()); // It has the groups' settings.
         workers.forEach(QueueWorker::start);
     }
 

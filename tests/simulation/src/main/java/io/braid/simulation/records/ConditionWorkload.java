@@ -8,7 +8,6 @@ import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Bug;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import io.braid.simulation.ledger.Write;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ public final class ConditionWorkload extends Actor implements Workload {
     private static final int ATTEMPTS = 3;
     private static final int ROUND_MS = 1_000;
 
-    private final List<SimProcess> writers = new ArrayList<>();
     private final List<Conflict> conflicts = new ArrayList<>();
 
     /** @param nextId the id of the first record that was created after the response */
@@ -42,7 +40,7 @@ public final class ConditionWorkload extends Actor implements Workload {
     @Override
     public void start() {
         for (String name : List.of("conditional-1", "conditional-2")) {
-            writers.add(world.spawn(name, () -> keepWriting(name)));
+            world.spawnWriter(name, () -> keepWriting(name));
         }
     }
 
@@ -97,11 +95,6 @@ public final class ConditionWorkload extends Actor implements Workload {
             world.tally.count("conditions rejected");
             return OptionalLong.of(conflict.end());
         }
-    }
-
-    @Override
-    public void drain() throws Exception {
-        world.await("the conditional appends", () -> writers.stream().noneMatch(SimProcess::isAlive));
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.util.List;
 public final class GatewayWorkload extends Actor implements Workload {
     public static final int PORT = 9192;
 
-    private SharedProducer producer;
     private SharedConsumer consumer;
 
     public GatewayWorkload(Cluster cluster) {
@@ -29,13 +28,8 @@ public final class GatewayWorkload extends Actor implements Workload {
 
     @Override
     public void start() {
-        producer = new SharedProducer(cluster, "gateway-producer", bootstrap(cluster), 1_000);
+        new SharedProducer(cluster, "gateway-producer", bootstrap(cluster), 1_000).start();
         consumer = new SharedConsumer(cluster, "gateway-consumer", bootstrap(cluster), 1_000);
-    }
-
-    @Override
-    public void drain() throws Exception {
-        producer.drain();
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.braid.simulation.cluster.Workload;
 
 /** The load of every run: an idempotent producer, and consumers that must receive all records. */
 public final class RecordWorkload extends Actor implements Workload {
-    private SharedProducer producer;
+
     private SharedConsumer consumer;
 
     public RecordWorkload(Cluster cluster) {
@@ -16,13 +16,8 @@ public final class RecordWorkload extends Actor implements Workload {
     @Override
     public void start() throws Exception {
         cluster.createSharedTopic("app.main", 6);
-        producer = new SharedProducer(cluster, "producer", cluster.bootstrap(), 200);
+        new SharedProducer(cluster, "producer", cluster.bootstrap(), 200).start();
         consumer = new SharedConsumer(cluster, "consumer", cluster.bootstrap(), 100);
-    }
-
-    @Override
-    public void drain() throws Exception {
-        producer.drain();
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.braid.client.producer.CompressionCodec;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.Write;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +17,6 @@ final class SharedProducer extends Actor {
     private final int maxPauseMs;
     private final SeededRandom random;
     private final CompressionCodec codec;
-    private final SimProcess process;
 
     SharedProducer(Cluster cluster, String name, String bootstrap, int maxPauseMs) {
         super(cluster);
@@ -28,7 +26,10 @@ final class SharedProducer extends Actor {
         random = world.random(name);
         // Most runs need uncompressed records to fill their segments.
         codec = random.oneIn(3) ? random.pick(List.of(CompressionCodec.values())) : CompressionCodec.NONE;
-        process = world.spawn(name, random.oneIn(3) ? this::runKafka : this::runBraid);
+    }
+
+    void start() {
+        world.spawnWriter(name, random.oneIn(3) ? this::runKafka : this::runBraid);
     }
 
     private void runBraid() throws InterruptedException {
@@ -67,9 +68,5 @@ final class SharedProducer extends Actor {
             world.tally.count("records acknowledged");
             cluster.ledger.onStored(write, offset.getAsLong());
         }
-    }
-
-    void drain() throws Exception {
-        world.await(name + " to finish", () -> !process.isAlive());
     }
 }

@@ -52,11 +52,6 @@ public final class ColdStateWorkload extends Actor implements Workload {
     }
 
     @Override
-    public void drain() throws Exception {
-        writer.flush();
-    }
-
-    @Override
     public void verify() throws Exception {
         cluster.topics.readChecked(topic);
     }

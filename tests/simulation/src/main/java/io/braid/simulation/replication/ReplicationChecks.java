@@ -163,9 +163,7 @@ public final class ReplicationChecks extends Actor implements Workload {
 
     @Override
     public void verify() throws Exception {
-        long version = metadata.newest().version();
-        world.await("all brokers to apply metadata version " + version, () -> cluster.machines.stream()
-                .allMatch(machine -> machine.isServing() && machine.image().version() >= version));
+        cluster.awaitMetadata(metadata.newest().version());
         world.awaitNone(() -> metadata.newest().shards().stream()
                 .filter(shard -> !oracle(shard.id()).hasConverged(shard))
                 .map(shard -> "identical replicas of " + shard)

@@ -34,11 +34,6 @@ record ClusterSize(int brokers, int racks, int topics, long partitions, int shar
         return Math.min(REPLICAS, brokers);
     }
 
-    /** The average number of shard replicas per broker. */
-    int shardsPerBroker() {
-        return shards * replicationFactor() / brokers;
-    }
-
     ClusterSize withBrokers(int count) {
         return new ClusterSize(count, racks, topics, partitions, shards, clients, topicsPerClient);
     }

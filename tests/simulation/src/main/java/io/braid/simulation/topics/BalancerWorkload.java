@@ -11,7 +11,6 @@ import org.apache.kafka.common.config.ConfigResource;
 /** Runs the balancer with low thresholds on a skewed load, so that it moves leaders, replicas and partitions. */
 public final class BalancerWorkload extends Actor implements Workload {
     private TopicHistory hot;
-    private TopicWriter writer;
 
     public BalancerWorkload(Cluster cluster) {
         super(cluster);
@@ -25,7 +24,7 @@ public final class BalancerWorkload extends Actor implements Workload {
     public void start() throws Exception {
         // Four partitions load three shards unevenly. No view covers them, so they may move individually.
         hot = cluster.topics.createChecked("hot", 4);
-        writer = new TopicWriter(cluster, "hot-writer").keepWriting(List.of(hot));
+        new TopicWriter(cluster, "hot-writer").keepWriting(List.of(hot));
     }
 
     @Override
@@ -36,7 +35,7 @@ public final class BalancerWorkload extends Actor implements Workload {
 
     @Override
     public void drain() throws Exception {
-        writer.flush();
+
         world.awaitNone(() -> MoveWorkload.unfinishedMoves(cluster.image()));
         world.awaitNone(() -> cluster.image().shards().stream()
                 .filter(ShardImage::moving)

@@ -82,11 +82,6 @@ public final class CompactionWorkload extends Actor implements Workload {
     }
 
     @Override
-    public void drain() throws Exception {
-        writer.flush();
-    }
-
-    @Override
     public void verify() throws Exception {
         Map<String, Write> latest = new TreeMap<>();
         cluster.topics.readChecked(table).forEach(write -> latest.put(write.key, write));

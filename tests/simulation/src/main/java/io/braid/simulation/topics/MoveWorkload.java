@@ -122,7 +122,7 @@ public final class MoveWorkload extends Actor implements Workload {
 
     @Override
     public void drain() throws Exception {
-        writer.flush();
+
         world.awaitNone(() -> unfinishedMoves(cluster.image()));
     }
 

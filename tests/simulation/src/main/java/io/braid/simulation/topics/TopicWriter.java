@@ -32,6 +32,7 @@ public final class TopicWriter extends Actor {
         this.name = name;
         random = world.random(name);
         process = world.spawn(name, this::produce);
+        world.addWriter(name, () -> pending == 0 || !process.isAlive());
     }
 
     /** Queues a record without blocking, so a probe may call it. */

@@ -41,7 +41,7 @@ public final class ViewWorkload extends Actor implements Workload {
     private final ViewLookups lookups;
     private final ExpiryOracle expiry;
     private final BitSet received = new BitSet();
-    private TopicWriter writer;
+
     /** The records of the latest complete read. */
     private Set<Write> shown = Set.of();
 
@@ -59,7 +59,7 @@ public final class ViewWorkload extends Actor implements Workload {
         world.await("the offsets of " + GROUP, () -> cluster.changes().rewind(GROUP, cluster.topics.partitions(VIEW)));
         expiry.onViewCreated();
         world.spawn(GROUP, this::follow);
-        writer = new TopicWriter(cluster, "view-writer").keepWriting(cluster.ledger.shared());
+        new TopicWriter(cluster, "view-writer").keepWriting(cluster.ledger.shared());
     }
 
     private void follow() throws InterruptedException {
@@ -117,11 +117,6 @@ public final class ViewWorkload extends Actor implements Workload {
                 world.tally.count("records read from a view after a seek");
             }
         }
-    }
-
-    @Override
-    public void drain() throws Exception {
-        writer.flush();
     }
 
     @Override

@@ -92,7 +92,8 @@ class ScaleRunTest {
         ChangeSet wave = ChangeSet.of(Scenario.BROKER_LOSS, SizedCluster.create(SMALL), SMALL);
 
         assertThat(wave.changes()).hasSize(1);
-        assertThat(wave.records()).isBetween(1L, 2L + 2L * SMALL.shardsPerBroker());
+        int shardsPerBroker = SMALL.shards() * SMALL.replicationFactor() / SMALL.brokers();
+        assertThat(wave.records()).isBetween(1L, 2L + 2L * shardsPerBroker);
         ChangeSet big = ChangeSet.of(Scenario.BIG_TOPIC, SizedCluster.create(SMALL), SMALL);
         assertThat(big.records())
                 .as("records for a topic with ten million partitions")
