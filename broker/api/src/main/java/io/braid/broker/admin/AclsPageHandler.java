@@ -2,14 +2,13 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PageCollector;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.AclGrant;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -23,15 +22,11 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
  * the resources of all principals.
  */
 record AclsPageHandler(MetadataSource metadata, boolean enabled, Executor executor)
-        implements RespondingHandler<ListPageRequest, ListPageResponse> {
+        implements ImmediateHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 
     @Override
-    public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
-        return CompletableFuture.completedFuture(respondNow(version, request));
-    }
-
-    private ListPageResponse respondNow(short version, ListPageRequest request) {
+    public ListPageResponse respondNow(Caller caller, short version, ListPageRequest request) {
         if (!enabled) {
             return failure(version, request, Errors.SECURITY_DISABLED);
         }

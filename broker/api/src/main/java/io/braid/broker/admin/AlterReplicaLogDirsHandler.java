@@ -1,14 +1,13 @@
 package io.braid.broker.admin;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.topic.LogDirs;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -23,14 +22,14 @@ import org.apache.kafka.common.protocol.Errors;
  * directory. A request for its current directory succeeds, because the plans of Kafka's tools contain such requests.
  */
 record AlterReplicaLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs logDirs, Executor executor)
-        implements RespondingHandler<AlterReplicaLogDirsRequestData, AlterReplicaLogDirsResponseData> {
+        implements ImmediateHandler<AlterReplicaLogDirsRequestData, AlterReplicaLogDirsResponseData> {
 
     @Override
-    public CompletableFuture<AlterReplicaLogDirsResponseData> respond(
+    public AlterReplicaLogDirsResponseData respondNow(
             Caller caller, short version, AlterReplicaLogDirsRequestData request) {
         ClusterImage image = metadata.image();
         List<LogDirs.Directory> directories = logDirs.directories();
-        return CompletableFuture.completedFuture(response(request, (path, name) -> {
+        return response(request, (path, name) -> {
             if (directories.stream().noneMatch(directory -> directory.path().equals(path))) {
                 return partition -> Errors.LOG_DIR_NOT_FOUND;
             }
@@ -46,7 +45,7 @@ record AlterReplicaLogDirsHandler(int nodeId, MetadataSource metadata, LogDirs l
                 LogDirs.Directory current = directories.get(logDirs.directoryOf(shard.id()));
                 return current.path().equals(path) ? current.error() : Errors.POLICY_VIOLATION;
             };
-        }));
+        });
     }
 
     @Override

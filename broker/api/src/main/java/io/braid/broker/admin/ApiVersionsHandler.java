@@ -2,9 +2,9 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ClientSoftware;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataFeature;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.handler.TransactionVersion;
 import io.braid.broker.share.ShareVersion;
 import io.braid.broker.telemetry.ClientTelemetry;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
  *
  * <p>Unsupported request versions never reach this handler; the network layer responds to them in version 0.
  */
-public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
+public final class ApiVersionsHandler implements ImmediateHandler<ApiVersionsRequestData, ApiVersionsResponseData> {
 
     private static final short FIRST_VERSION_WITH_FEATURES = 3;
     /** Clients of older versions fail on a supported feature whose minimum level is 0 (KAFKA-17011). */
@@ -60,14 +60,13 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
     }
 
     @Override
-    public CompletableFuture<ApiVersionsResponseData> respond(
-            Caller caller, short version, ApiVersionsRequestData request) {
+    public ApiVersionsResponseData respondNow(Caller caller, short version, ApiVersionsRequestData request) {
         if (!new ApiVersionsRequest(request, version).isValid()) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
+            return failure(version, request, Errors.INVALID_REQUEST);
         }
         ClusterImage image = metadata.image();
         if (isMisrouted(image, request)) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.REBOOTSTRAP_REQUIRED));
+            return failure(version, request, Errors.REBOOTSTRAP_REQUIRED);
         }
         ApiVersionsResponseData response = catalog.apiVersionsResponse();
         if (image.clientMetrics().isEmpty()) {
@@ -85,7 +84,7 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
         if (version < FIRST_VERSION_WITH_LEVEL_ZERO) {
             response.supportedFeatures().removeIf(feature -> feature.minVersion() == 0);
         }
-        return CompletableFuture.completedFuture(response);
+        return response;
     }
 
     @Override
@@ -102,53 +101,42 @@ public final class ApiVersionsHandler implements RespondingHandler<ApiVersionsRe
 
     private static void addKafkaRelease(ApiVersionsResponseData response) {
         short level = MetadataFeature.KAFKA_LEVEL;
-        response.supportedFeatures()
-                .add(new SupportedFeatureKey()
-                        .setName(MetadataVersion.FEATURE)
-                        .setMinVersion(level)
-                        .setMaxVersion(level));
+        addSupported(response, MetadataVersion.FEATURE, level, level);
         if (response.finalizedFeaturesEpoch() >= 0) {
-            response.finalizedFeatures()
-                    .add(new FinalizedFeatureKey()
-                            .setName(MetadataVersion.FEATURE)
-                            .setMinVersionLevel(level)
-                            .setMaxVersionLevel(level));
+            addFinalized(response, MetadataVersion.FEATURE, level);
         }
     }
 
     /** @param metadataName the name under which the client expects Braid's metadata version */
     private static void addFeatures(ApiVersionsResponseData response, ClusterImage image, String metadataName) {
-        response.supportedFeatures()
-                .add(new SupportedFeatureKey()
-                        .setName(metadataName)
-                        .setMinVersion(MetadataVersion.MIN)
-                        .setMaxVersion(MetadataVersion.LATEST));
+        addSupported(response, metadataName, MetadataVersion.MIN, MetadataVersion.LATEST);
         addOptionalFeature(
                 response, TransactionVersion.FEATURE, TransactionVersion.LATEST, TransactionVersion.of(image));
         addOptionalFeature(response, ShareVersion.FEATURE, ShareVersion.LATEST, ShareVersion.of(image));
         if (image.metadataVersion() > 0) {
             response.setFinalizedFeaturesEpoch(image.version());
-            response.finalizedFeatures()
-                    .add(new FinalizedFeatureKey()
-                            .setName(metadataName)
-                            .setMinVersionLevel(image.metadataVersion())
-                            .setMaxVersionLevel(image.metadataVersion()));
+            addFinalized(response, metadataName, image.metadataVersion());
         }
     }
 
     /** Adds a feature that is disabled at level 0. */
     private static void addOptionalFeature(ApiVersionsResponseData response, String name, short latest, short level) {
-        response.supportedFeatures()
-                .add(new SupportedFeatureKey()
-                        .setName(name)
-                        .setMinVersion((short) 0)
-                        .setMaxVersion(latest));
+        addSupported(response, name, (short) 0, latest);
         if (level > 0) {
-            response.finalizedFeatures()
-                    .add(new FinalizedFeatureKey()
-                            .setName(name)
-                            .setMinVersionLevel(level)
-                            .setMaxVersionLevel(level));
+            addFinalized(response, name, level);
         }
+    }
+
+    private static void addSupported(ApiVersionsResponseData response, String name, short min, short max) {
+        response.supportedFeatures()
+                .add(new SupportedFeatureKey().setName(name).setMinVersion(min).setMaxVersion(max));
+    }
+
+    private static void addFinalized(ApiVersionsResponseData response, String name, short level) {
+        response.finalizedFeatures()
+                .add(new FinalizedFeatureKey()
+                        .setName(name)
+                        .setMinVersionLevel(level)
+                        .setMaxVersionLevel(level));
     }
 }

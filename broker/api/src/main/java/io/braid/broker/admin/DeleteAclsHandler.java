@@ -23,9 +23,9 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
-import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsMatchingAcl;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.DeleteAclsResponse;
 
 /**
  * Handles DeleteAcls: deletes and returns the ACLs that match the filters. Returns {@link Errors#SECURITY_DISABLED} if
@@ -128,24 +128,11 @@ public record DeleteAclsHandler(MetadataSource metadata, boolean enabled, Execut
             for (AclBinding acl : found.get(next++)) {
                 ApiError error = errors.getOrDefault(acl, ApiError.NONE);
                 if (error.error() != Errors.RESOURCE_NOT_FOUND) {
-                    result.matchingAcls().add(deleted(acl, error));
+                    result.matchingAcls().add(DeleteAclsResponse.matchingAcl(acl, error));
                 }
             }
         }
         return new DeleteAclsResponseData().setFilterResults(results);
-    }
-
-    private static DeleteAclsMatchingAcl deleted(AclBinding acl, ApiError error) {
-        return new DeleteAclsMatchingAcl()
-                .setErrorCode(error.error().code())
-                .setErrorMessage(error.message())
-                .setResourceType(acl.pattern().resourceType().code())
-                .setResourceName(acl.pattern().name())
-                .setPatternType(acl.pattern().patternType().code())
-                .setPrincipal(acl.entry().principal())
-                .setHost(acl.entry().host())
-                .setOperation(acl.entry().operation().code())
-                .setPermissionType(acl.entry().permissionType().code());
     }
 
     @Override

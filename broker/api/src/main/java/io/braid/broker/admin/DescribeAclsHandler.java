@@ -2,10 +2,9 @@ package io.braid.broker.admin;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.acl.AclFilters;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -19,14 +18,10 @@ import org.apache.kafka.common.requests.DescribeAclsResponse;
  * no authorizer.
  */
 public record DescribeAclsHandler(MetadataSource metadata, boolean enabled, Executor executor)
-        implements RespondingHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
-    @Override
-    public CompletableFuture<DescribeAclsResponseData> respond(
-            Caller caller, short version, DescribeAclsRequestData request) {
-        return CompletableFuture.completedFuture(respondNow(version, request));
-    }
+        implements ImmediateHandler<DescribeAclsRequestData, DescribeAclsResponseData> {
 
-    private DescribeAclsResponseData respondNow(short version, DescribeAclsRequestData request) {
+    @Override
+    public DescribeAclsResponseData respondNow(Caller caller, short version, DescribeAclsRequestData request) {
         if (!enabled) {
             return failure(version, request, Errors.SECURITY_DISABLED);
         }

@@ -17,6 +17,7 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.TopicData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
 /**
  * Handles DescribeQuorum (KIP-595). As in Kafka, the metadata quorum appears as partition 0 of
@@ -36,7 +37,8 @@ public record DescribeQuorumHandler(Supplier<CompletableFuture<QuorumInfo>> quor
     public CompletableFuture<DescribeQuorumResponseData> respond(
             Caller caller, short version, DescribeQuorumRequestData request) {
         if (!isForMetadataPartition(request)) {
-            return CompletableFuture.completedFuture(unknownPartitions(request));
+            return CompletableFuture.completedFuture(
+                    DescribeQuorumRequest.getPartitionLevelErrorResponse(request, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         }
         return quorum.get().thenApply(info -> describe(version, info, caller.isHttp()));
     }
@@ -51,21 +53,6 @@ public record DescribeQuorumHandler(Supplier<CompletableFuture<QuorumInfo>> quor
                 && request.topics().get(0).topicName().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
                 && request.topics().get(0).partitions().size() == 1
                 && request.topics().get(0).partitions().get(0).partitionIndex() == 0;
-    }
-
-    private static DescribeQuorumResponseData unknownPartitions(DescribeQuorumRequestData request) {
-        DescribeQuorumResponseData response = new DescribeQuorumResponseData();
-        request.topics().forEach(topic -> {
-            List<PartitionData> partitions = topic.partitions().stream()
-                    .map(partition -> new PartitionData()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
-                            .setErrorMessage(Errors.UNKNOWN_TOPIC_OR_PARTITION.message()))
-                    .toList();
-            response.topics()
-                    .add(new TopicData().setTopicName(topic.topicName()).setPartitions(partitions));
-        });
-        return response;
     }
 
     private DescribeQuorumResponseData describe(short version, QuorumInfo quorum, boolean allBrokers) {

@@ -2,8 +2,7 @@ package io.braid.broker.metadata;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.RespondingHandler;
-import java.util.concurrent.CompletableFuture;
+import io.braid.broker.handler.ImmediateHandler;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
@@ -16,15 +15,14 @@ import org.apache.kafka.common.resource.ResourceType;
  * endpoints are not supported.
  */
 public record DescribeClusterHandler(ListenerViews views, Authorizer authorizer)
-        implements RespondingHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
+        implements ImmediateHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
     private static final byte BROKERS = 1;
     private static final byte CONTROLLERS = 2;
 
     @Override
-    public CompletableFuture<DescribeClusterResponseData> respond(
-            Caller caller, short version, DescribeClusterRequestData request) {
+    public DescribeClusterResponseData respondNow(Caller caller, short version, DescribeClusterRequestData request) {
         if (request.endpointType() != BROKERS) {
-            return CompletableFuture.completedFuture(wrongEndpoint(version, request));
+            return wrongEndpoint(version, request);
         }
         ListenerView view = views.of(caller.listener());
         DescribeClusterResponseData response = new DescribeClusterResponseData()
@@ -42,7 +40,7 @@ public record DescribeClusterHandler(ListenerViews views, Authorizer authorizer)
         if (request.includeClusterAuthorizedOperations()) {
             response.setClusterAuthorizedOperations(clusterOperations(authorizer, caller));
         }
-        return CompletableFuture.completedFuture(response);
+        return response;
     }
 
     @Override

@@ -3,13 +3,12 @@ package io.braid.broker.metadata;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.access.DescribableTopics;
-import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.image.TopicImage;
 import io.braid.protocol.ViewTag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
@@ -33,18 +32,18 @@ import org.apache.kafka.common.resource.ResourceType;
  */
 public record DescribeTopicPartitionsHandler(
         ListenerViews views, Authorizer authorizer, int maxPartitions, Executor background)
-        implements RespondingHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
+        implements ImmediateHandler<DescribeTopicPartitionsRequestData, DescribeTopicPartitionsResponseData> {
     @Override
     public Executor executorFor(short version, DescribeTopicPartitionsRequestData request) {
         return request.topics().isEmpty() ? background : INLINE;
     }
 
     @Override
-    public CompletableFuture<DescribeTopicPartitionsResponseData> respond(
+    public DescribeTopicPartitionsResponseData respondNow(
             Caller caller, short version, DescribeTopicPartitionsRequestData request) {
         DescribeTopicPartitionsRequestData.Cursor cursor = request.cursor();
         if (cursor != null && cursor.partitionIndex() < 0) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
+            return failure(version, request, Errors.INVALID_REQUEST);
         }
         String first = cursor == null ? "" : cursor.topicName();
         int firstPartition = cursor == null ? 0 : cursor.partitionIndex();
@@ -54,10 +53,10 @@ public record DescribeTopicPartitionsHandler(
                 ? DescribableTopics.candidates(view.image(), authorizer, caller, "", first)
                 : namesIn(request, first);
         if (cursor != null && !all && (names.isEmpty() || !names.get(0).equals(first))) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
+            return failure(version, request, Errors.INVALID_REQUEST);
         }
         int limit = Math.max(1, Math.min(maxPartitions, request.responsePartitionLimit()));
-        return CompletableFuture.completedFuture(page(caller, view, names, first, firstPartition, limit, all));
+        return page(caller, view, names, first, firstPartition, limit, all);
     }
 
     @Override

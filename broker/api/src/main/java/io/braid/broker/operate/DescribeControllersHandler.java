@@ -2,11 +2,10 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.HostPort;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.ClusterImage;
 import io.braid.image.ControllerImage;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -22,16 +21,15 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record DescribeControllersHandler(
         int nodeId, MetadataSource metadata, Supplier<HostPort> address, IntSupplier leaderId)
-        implements RespondingHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
+        implements ImmediateHandler<DescribeClusterRequestData, DescribeClusterResponseData> {
     private static final byte CONTROLLERS = 2;
 
     @Override
-    public CompletableFuture<DescribeClusterResponseData> respond(
-            Caller caller, short version, DescribeClusterRequestData request) {
+    public DescribeClusterResponseData respondNow(Caller caller, short version, DescribeClusterRequestData request) {
         if (request.endpointType() != CONTROLLERS) {
-            return CompletableFuture.completedFuture(failure(version, request, Errors.MISMATCHED_ENDPOINT_TYPE)
+            return failure(version, request, Errors.MISMATCHED_ENDPOINT_TYPE)
                     .setErrorMessage("this address is a controller listener; use --bootstrap-controller, or the"
-                            + " address of a broker"));
+                            + " address of a broker");
         }
         ClusterImage image = metadata.image();
         DescribeClusterResponseData response = new DescribeClusterResponseData()
@@ -48,11 +46,10 @@ public record DescribeControllersHandler(
         // Kafka's admin client retries after an error, but would cache a list without the active controller for
         // minutes.
         boolean leaderListed = response.brokers().find(response.controllerId()) != null;
-        return CompletableFuture.completedFuture(
-                leaderListed
-                        ? response
-                        : failure(version, request, Errors.LEADER_NOT_AVAILABLE)
-                                .setErrorMessage("the active controller is not known yet"));
+        return leaderListed
+                ? response
+                : failure(version, request, Errors.LEADER_NOT_AVAILABLE)
+                        .setErrorMessage("the active controller is not known yet");
     }
 
     private static DescribeClusterBroker node(int id, String host, int port) {

@@ -2,8 +2,8 @@ package io.braid.broker.operate;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.operator.DescribeShardsRequest;
 import io.braid.broker.operator.DescribeShardsResponse;
 import io.braid.broker.operator.DescribeShardsResponse.PoolTopics;
@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
@@ -28,26 +27,24 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record DescribeShardsHandler(
         MetadataSource metadata, Authorizer authorizer, Set<String> gateways, Executor executor)
-        implements RespondingHandler<DescribeShardsRequest, DescribeShardsResponse> {
+        implements ImmediateHandler<DescribeShardsRequest, DescribeShardsResponse> {
     /** The maximum number of topic names returned per pool. */
     public static final int MAX_NAMES = 20;
 
     @Override
-    public CompletableFuture<DescribeShardsResponse> respond(
-            Caller caller, short version, DescribeShardsRequest request) {
+    public DescribeShardsResponse respondNow(Caller caller, short version, DescribeShardsRequest request) {
         ClusterImage image = metadata.image();
         Set<Integer> pools = new HashSet<>();
         if (!request.topic().isEmpty()) {
             if (!authorizer.allowsOnTopic(caller, AclOperation.DESCRIBE, request.topic())
                     || image.topic(request.topic()).isEmpty()) {
-                return CompletableFuture.completedFuture(new DescribeShardsResponse(
-                        Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + request.topic() + " does not exist"));
+                return new DescribeShardsResponse(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic " + request.topic() + " does not exist");
             }
             pools.addAll(image.topic(request.topic()).orElseThrow().poolIds());
         }
         List<PoolTopics> topics = pools.isEmpty() ? List.of() : topics(caller, image, pools);
-        return CompletableFuture.completedFuture(new DescribeShardsResponse(
-                gateways.contains(caller.listener()) ? "" : caller.listener(), image, topics));
+        return new DescribeShardsResponse(gateways.contains(caller.listener()) ? "" : caller.listener(), image, topics);
     }
 
     private List<PoolTopics> topics(Caller caller, ClusterImage image, Set<Integer> wanted) {

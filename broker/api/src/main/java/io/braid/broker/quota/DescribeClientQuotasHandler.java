@@ -1,11 +1,10 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.Configs;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
@@ -19,12 +18,12 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Handles DescribeClientQuotas (KIP-546): returns the quotas that match a filter. */
 public record DescribeClientQuotasHandler(MetadataSource metadata)
-        implements RespondingHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
+        implements ImmediateHandler<DescribeClientQuotasRequestData, DescribeClientQuotasResponseData> {
     static final Set<String> TYPES =
             Set.of(ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP, QuotaEntity.TOPIC_PREFIX);
 
     @Override
-    public CompletableFuture<DescribeClientQuotasResponseData> respond(
+    public DescribeClientQuotasResponseData respondNow(
             Caller caller, short version, DescribeClientQuotasRequestData request) {
         DescribeClientQuotasResponseData response = new DescribeClientQuotasResponseData();
         try {
@@ -36,10 +35,9 @@ public record DescribeClientQuotasHandler(MetadataSource metadata)
             });
         } catch (InvalidRequestException | UnsupportedVersionException e) {
             ApiError error = ApiError.fromThrowable(e);
-            return CompletableFuture.completedFuture(
-                    failure(version, request, error.error()).setErrorMessage(error.message()));
+            return failure(version, request, error.error()).setErrorMessage(error.message());
         }
-        return CompletableFuture.completedFuture(response);
+        return response;
     }
 
     static EntryData entry(QuotaEntity entity, Configs quotas) {

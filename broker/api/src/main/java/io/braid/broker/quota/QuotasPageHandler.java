@@ -1,14 +1,13 @@
 package io.braid.broker.quota;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.PageCollector;
-import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.Configs;
 import io.braid.protocol.page.ListPageRequest;
 import io.braid.protocol.page.ListPageResponse;
 import io.braid.protocol.page.PageApis;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -19,17 +18,13 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 
 /** Handles DescribeClientQuotasPage, which is DescribeClientQuotas with pagination. IP entities come first. */
 public record QuotasPageHandler(MetadataSource metadata, Executor executor)
-        implements RespondingHandler<ListPageRequest, ListPageResponse> {
+        implements ImmediateHandler<ListPageRequest, ListPageResponse> {
     static final int PAGE = 10_000;
 
     private record Quotas(QuotaEntity entity, Configs values) {}
 
     @Override
-    public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {
-        return CompletableFuture.completedFuture(respondNow(version, request));
-    }
-
-    private ListPageResponse respondNow(short version, ListPageRequest request) {
+    public ListPageResponse respondNow(Caller caller, short version, ListPageRequest request) {
         QuotaFilter filter;
         try {
             filter = QuotaFilter.of((DescribeClientQuotasRequestData) request.request());

@@ -1,7 +1,7 @@
 package io.braid.broker.scan;
 
 import io.braid.broker.access.Caller;
-import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.handler.ImmediateHandler;
 import io.braid.broker.pattern.ScanPattern;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -15,24 +15,22 @@ import io.braid.protocol.scan.ScanApis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListMatches, which requires the same permission as a scan of the pattern. */
 public record ListMatchesHandler(ScanService service)
-        implements RespondingHandler<ListMatchesRequest, ListMatchesResponse> {
+        implements ImmediateHandler<ListMatchesRequest, ListMatchesResponse> {
     @Override
     public Executor executor() {
         return service.readers();
     }
 
     @Override
-    public CompletableFuture<ListMatchesResponse> respond(Caller caller, short version, ListMatchesRequest request) {
+    public ListMatchesResponse respondNow(Caller caller, short version, ListMatchesRequest request) {
         Optional<ScanPattern> pattern = ScanPattern.of(request.pattern());
         Errors error = request.maxVisited() < 1 ? Errors.INVALID_REQUEST : service.check(caller, pattern);
-        return CompletableFuture.completedFuture(
-                error == Errors.NONE ? page(pattern.orElseThrow(), request) : failure(version, request, error));
+        return error == Errors.NONE ? page(pattern.orElseThrow(), request) : failure(version, request, error);
     }
 
     @Override
