@@ -30,26 +30,6 @@ public record BatchRules(
     /** The maximum decompressed size of a batch. This protects consumers; the broker only streams the records. */
     public static final long MAX_DECOMPRESSED_BYTES = 512L << 20;
 
-    /** Creates rules without a limit on single records. */
-    public BatchRules(
-            int maxBatchBytes,
-            boolean logAppendTime,
-            long timestampBeforeMaxMs,
-            long timestampAfterMaxMs,
-            boolean keysRequired,
-            CompressionType codec) {
-        this(
-                maxBatchBytes,
-                logAppendTime,
-                timestampBeforeMaxMs,
-                timestampAfterMaxMs,
-                keysRequired,
-                codec,
-                Integer.MAX_VALUE,
-                null,
-                null);
-    }
-
     BatchRules with(SchemaCheck check) {
         return with(check, keys);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class BatchCheckTest {
     private static final long NOW_MS = 1_700_000_000_000L;
-    private static final BatchRules RULES = new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null);
+    private static final BatchRules RULES = TestRules.of(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null);
 
     @ParameterizedTest
     @EnumSource(CompressionType.class)
@@ -144,7 +144,7 @@ class BatchCheckTest {
 
     @Test
     void rejectsBatchAboveMaxMessageBytes() {
-        BatchRules small = new BatchRules(100, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
+        BatchRules small = TestRules.of(100, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
 
         assertThat(BatchCheck.check(batch(CompressionType.NONE, 10), small, NOW_MS)
                         .error())
@@ -153,7 +153,7 @@ class BatchCheckTest {
 
     @Test
     void rejectsTimestampsOutsideTopicLimits() {
-        BatchRules rules = new BatchRules(1 << 20, false, 60_000, 60_000, false, null);
+        BatchRules rules = TestRules.of(1 << 20, false, 60_000, 60_000, false, null);
 
         assertThat(BatchCheck.check(at(NOW_MS + 60_001), rules, NOW_MS).error()).isEqualTo(Errors.INVALID_TIMESTAMP);
         assertThat(BatchCheck.check(at(NOW_MS - 60_001), rules, NOW_MS).error()).isEqualTo(Errors.INVALID_TIMESTAMP);
@@ -162,7 +162,7 @@ class BatchCheckTest {
 
     @Test
     void rejectsRecordsWithoutKeyOnCompactedTopic() {
-        BatchRules compacted = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
+        BatchRules compacted = TestRules.of(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
         ByteBuffer keyless = MemoryRecords.withRecords(
                         Compression.NONE, new SimpleRecord(NOW_MS, null, "v".getBytes(StandardCharsets.UTF_8)))
                 .buffer();
@@ -175,7 +175,7 @@ class BatchCheckTest {
 
     @Test
     void anyNegativeKeyLengthMeansNoKey() {
-        BatchRules compacted = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
+        BatchRules compacted = TestRules.of(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(NOW_MS, null, new byte[1]))
                 .buffer();
         int keyLength = DefaultRecordBatch.RECORD_BATCH_OVERHEAD + 4;
@@ -207,7 +207,7 @@ class BatchCheckTest {
     @ParameterizedTest
     @EnumSource(CompressionType.class)
     void recordsWithoutTimestampHaveNone(CompressionType codec) {
-        BatchRules narrow = new BatchRules(1 << 20, false, 1_000, 1_000, false, null);
+        BatchRules narrow = TestRules.of(1 << 20, false, 1_000, 1_000, false, null);
         ByteBuffer batch = MemoryRecords.withRecords(
                         Compression.of(codec).build(),
                         new SimpleRecord(RecordBatch.NO_TIMESTAMP, new byte[1], new byte[1]),
@@ -245,7 +245,7 @@ class BatchCheckTest {
 
     @Test
     void listsInvalidRecords() {
-        BatchRules rules = new BatchRules(1 << 20, false, 60_000, 60_000, true, null);
+        BatchRules rules = TestRules.of(1 << 20, false, 60_000, 60_000, true, null);
         byte[] x = {1};
         ByteBuffer keyless = MemoryRecords.withRecords(
                         Compression.lz4().build(),
@@ -274,7 +274,7 @@ class BatchCheckTest {
 
     @Test
     void limitsNumberOfListedRecords() {
-        BatchRules compacted = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
+        BatchRules compacted = TestRules.of(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, true, null);
         SimpleRecord[] keyless = new SimpleRecord[5_000];
         Arrays.fill(keyless, new SimpleRecord(NOW_MS, null, new byte[1]));
 
@@ -286,7 +286,7 @@ class BatchCheckTest {
 
     @Test
     void setsLogAppendTimeAndUpdatesCrc() {
-        BatchRules stamped = new BatchRules(1 << 20, true, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
+        BatchRules stamped = TestRules.of(1 << 20, true, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
 
         CheckedBatch checked = BatchCheck.check(batch(CompressionType.NONE, 3), stamped, NOW_MS + 5);
 
@@ -308,7 +308,7 @@ class BatchCheckTest {
                         21,
                         records(5).toArray(SimpleRecord[]::new))
                 .buffer();
-        BatchRules rules = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, codec);
+        BatchRules rules = TestRules.of(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, codec);
 
         CheckedBatch checked = BatchCheck.check(sent, rules, NOW_MS);
 
@@ -349,7 +349,7 @@ class BatchCheckTest {
     }
 
     private static BatchRules uncompressed(int maxBytes) {
-        return new BatchRules(maxBytes, false, Long.MAX_VALUE, Long.MAX_VALUE, true, CompressionType.NONE);
+        return TestRules.of(maxBytes, false, Long.MAX_VALUE, Long.MAX_VALUE, true, CompressionType.NONE);
     }
 
     /** No input makes validation throw, and every accepted batch is readable and matches its header. */

@@ -34,8 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class KeyScanTest {
     private static final Uuid ID = new Uuid(1, 2);
-    private static final BatchRules RULES =
-            new BatchRules(64 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
+    private static final BatchRules RULES = TestRules.of(64 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
     private static final KeyPlacement TWO = new KeyPlacement(KeyPartitioner.CRC32, 2, 0);
 
     private static SimpleRecord record(String key, int valueBytes, Header... headers) {

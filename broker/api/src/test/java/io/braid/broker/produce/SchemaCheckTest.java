@@ -81,7 +81,7 @@ class SchemaCheckTest {
     private PartitionProduce checked(SchemaTable table, String value) {
         var validator =
                 new SchemaValidator(new ParsedSchemas()::get, CompletableFuture::new, () -> nowMs, () -> rejections++);
-        var rules = new BatchRules(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
+        var rules = TestRules.of(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
         var parts = List.of(new TopicSettings.Schema(
                 RecordPart.VALUE, Optional.empty(), SchemaValidation.PAYLOAD, SubjectStrategy.TOPIC_NAME));
         var schemas = new SchemaCheck(validator, table, "t", new TopicRules.Settings(rules, 1, parts, false));

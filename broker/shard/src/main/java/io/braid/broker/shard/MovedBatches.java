@@ -62,11 +62,7 @@ public final class MovedBatches {
     /** Returns a snapshot of a shard's tables, or fails if its log is not open. */
     public static CompletableFuture<TableSnapshot> tables(Shards shards, int shardId) {
         return shards.open()
-                .query(
-                        shardId,
-                        ShardCall.Delivery.QUEUED,
-                        Optional.<TableSnapshot>empty(),
-                        host -> Optional.of(host.log().tableSnapshot()))
+                .query(shardId, host -> Optional.of(host.log().tableSnapshot()))
                 .thenApply(tables -> tables.orElseThrow(Errors.NOT_LEADER_OR_FOLLOWER::exception));
     }
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -206,6 +207,11 @@ final class OpenShards {
         new ShardCall<>(unavailable, result::complete)
                 .submit(hosts.get(shardId), delivery, (host, respond, nowMs) -> respond.accept(query.apply(host)));
         return result;
+    }
+
+    /** Submits a query whose result is empty if the shard is unavailable. */
+    <T> CompletableFuture<Optional<T>> query(int shardId, Function<ShardHost, Optional<T>> query) {
+        return query(shardId, Delivery.QUEUED, Optional.empty(), query);
     }
 
     /** Submits an action if the shard is open, even if the queue is full; see {@link ShardThread#submitControl}. */

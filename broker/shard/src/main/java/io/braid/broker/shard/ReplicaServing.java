@@ -48,17 +48,26 @@ final class ReplicaServing extends ShardComponent {
         super(host);
     }
 
+    /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
     void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
+        if (host.offline()) {
+            response.accept(replica.respond(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
+            return;
+        }
         replica.onFetch(fetch, nowMs);
         if (interest != null) {
             forget(interest); // Replaces the earlier fetch, even if this poll appends entries.
         }
         fetches.add(new Served(fetch, interest, reads, response));
+        host.markDirty();
     }
 
     /** Records a follower's position without responding. */
     void acknowledge(ReplicaFetch fetch, long nowMs) {
-        replica.onFetch(fetch, nowMs);
+        if (!host.offline()) {
+            replica.onFetch(fetch, nowMs);
+            host.markDirty();
+        }
     }
 
     /** Cancels the waiting fetch with this interest without responding. */

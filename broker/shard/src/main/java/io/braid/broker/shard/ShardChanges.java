@@ -1,7 +1,6 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.feed.ChangeJournal;
-import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.log.table.TableSnapshot;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,13 +25,11 @@ public final class ShardChanges {
 
     /** Returns the partitions whose high watermark or log start offset has moved after a cursor. */
     public CompletableFuture<Optional<Changes>> changes(int shardId, ChangeJournal.Read read) {
-        return open.query(
-                shardId, Delivery.QUEUED, Optional.empty(), host -> host.reads().changes(read));
+        return open.query(shardId, host -> host.reads().changes(read));
     }
 
     /** Returns the state of all partitions, unless the shard's journal is no longer the given one. */
     public CompletableFuture<Optional<TableSnapshot>> table(int shardId, long journal) {
-        return open.query(
-                shardId, Delivery.QUEUED, Optional.empty(), host -> host.reads().table(journal));
+        return open.query(shardId, host -> host.reads().table(journal));
     }
 }

@@ -89,8 +89,7 @@ public final class ShardCut implements AutoCloseable {
                 ? action.apply(host)
                 : failed(shardId, "is offline or changing its leader");
         return shards.open()
-                .<Optional<CompletableFuture<T>>>query(
-                        shardId, Delivery.QUEUED, Optional.empty(), ifLeading.andThen(Optional::of))
+                .query(shardId, ifLeading.andThen(Optional::of))
                 .thenCompose(result -> result.orElseGet(() -> failed(shardId, UNAVAILABLE)));
     }
 

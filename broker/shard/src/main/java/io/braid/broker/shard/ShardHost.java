@@ -601,27 +601,8 @@ final class ShardHost {
         return offline ? Optional.empty() : log.compactionScan();
     }
 
-    /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
-    void serveReplica(
-            ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
-        if (offline) {
-            response.accept(replica.respond(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
-            return;
-        }
-        followers.add(fetch, interest, reads, response, nowMs);
-        markDirty();
-    }
-
-    /** Records a follower's position. */
-    void acknowledge(ReplicaFetch fetch, long nowMs) {
-        if (!offline) {
-            followers.acknowledge(fetch, nowMs);
-            markDirty();
-        }
-    }
-
-    void forget(ReplicaInterest interest) {
-        followers.forget(interest);
+    ReplicaServing followers() {
+        return followers;
     }
 
     /** Called when entries from the leader may have been appended or committed. */

@@ -51,7 +51,7 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
     public void serve(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response) {
         Runnable unavailable = () -> response.accept(notLeader(fetch));
         if (!shards.submit(
-                fetch, (host, nowMs) -> host.serveReplica(fetch, interest, reads, response, nowMs), unavailable)) {
+                fetch, (host, nowMs) -> host.followers().add(fetch, interest, reads, response, nowMs), unavailable)) {
             unavailable.run();
         }
     }
@@ -77,18 +77,18 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
      */
     @Override
     public boolean acknowledge(ReplicaFetch fetch) {
-        return shards.submit(fetch, (host, nowMs) -> host.acknowledge(fetch, nowMs), () -> {});
+        return shards.submit(fetch, (host, nowMs) -> host.followers().acknowledge(fetch, nowMs), () -> {});
     }
 
     /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */
     @Override
     public void forget(int shardId, ReplicaInterest interest) {
-        shards.submitControl(shardId, (host, nowMs) -> host.forget(interest));
+        shards.submitControl(shardId, (host, nowMs) -> host.followers().forget(interest));
     }
 
     /** Describes the shard's log if it is usable and the ISR is empty. Any thread. */
     public CompletableFuture<Optional<ReplicaLog>> describeLog(int shardId) {
-        return shards.query(shardId, Delivery.QUEUED, Optional.empty(), host -> host.following()
+        return shards.query(shardId, host -> host.following()
                 .describeLog()
                 .map(log -> log.epochs().isEmpty() && assigned.lacksDirectoryOf(shardId) ? log.asMissing() : log));
     }

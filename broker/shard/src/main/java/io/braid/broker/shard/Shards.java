@@ -224,7 +224,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** See {@link SharedLog#compactionScan}. The result is also empty if the shard is unavailable. Any thread. */
     public CompletableFuture<Optional<CompactionScan>> compactionScan(int shardId) {
-        return open.query(shardId, Delivery.QUEUED, Optional.empty(), ShardHost::compactionScan);
+        return open.query(shardId, ShardHost::compactionScan);
     }
 
     /** Selects the topics that have a key index. Call this before the shards serve reads. */
@@ -519,7 +519,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
 
     /** Reads the shard's log on its thread. The result is empty if the shard is unavailable. Any thread. */
     public <T> CompletableFuture<Optional<T>> inspect(int shardId, Function<SharedLog, T> read) {
-        return open.query(shardId, Delivery.QUEUED, Optional.empty(), host -> Optional.of(read.apply(host.log())));
+        return open.query(shardId, host -> Optional.of(read.apply(host.log())));
     }
 
     /**

@@ -28,10 +28,12 @@ class InSyncWithdrawalTest {
                 5,
                 version,
                 Stream.of(1, 2, 3)
-                        .map(id -> new ShardAssignment.Replica(id, id * 10L, true))
+                        .map(id -> new ShardAssignment.Replica(id, id * 10L, true, false))
                         .toList(),
                 List.of(inSync),
-                100 + version);
+                100 + version,
+                3,
+                false);
     }
 
     @Test
@@ -138,7 +140,16 @@ class InSyncWithdrawalTest {
             shard.assign(member);
             assertThat(shard.host.following().position().error()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
 
-            shard.assign(new ShardAssignment(0, 2, 1, 2, member.replicas(), List.of(2), 2));
+            shard.assign(new ShardAssignment(
+                    0,
+                    2,
+                    1,
+                    2,
+                    member.replicas(),
+                    List.of(2),
+                    2,
+                    member.replicas().size(),
+                    false));
             assertThat(shard.host.following().position().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
         }
     }

@@ -94,7 +94,7 @@ class InlineReplicationTest {
     private FetchResult fetch() {
         ReplicaFetch fetch = follower.host.following().position().fetch(2, 2, 1 << 20);
         List<FetchResult> results = new ArrayList<>();
-        ShardMessage serve = nowMs -> leader.host.serveReplica(fetch, null, Runnable::run, results::add, nowMs);
+        ShardMessage serve = nowMs -> leader.host.followers().add(fetch, null, Runnable::run, results::add, nowMs);
         assertThat(leader.host.tryServeInline(fetch, serve, leader.nowMs)).isTrue();
         return results.get(0);
     }
@@ -105,6 +105,6 @@ class InlineReplicationTest {
 
     private boolean acknowledge() {
         ReplicaFetch ack = follower.host.following().position().fetch(2, 2, 0);
-        return leader.host.tryServeInline(ack, nowMs -> leader.host.acknowledge(ack, nowMs), leader.nowMs);
+        return leader.host.tryServeInline(ack, nowMs -> leader.host.followers().acknowledge(ack, nowMs), leader.nowMs);
     }
 }

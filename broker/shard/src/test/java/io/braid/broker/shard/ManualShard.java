@@ -123,10 +123,12 @@ final class ManualShard implements AutoCloseable {
                 epoch,
                 epoch,
                 Arrays.stream(replicas)
-                        .map(id -> new ShardAssignment.Replica(id, id, true))
+                        .map(id -> new ShardAssignment.Replica(id, id, true, false))
                         .toList(),
                 List.of(replicas),
-                epoch);
+                epoch,
+                replicas.length,
+                false);
     }
 
     void assign(ShardAssignment assignment) {
@@ -187,12 +189,14 @@ final class ManualShard implements AutoCloseable {
     /** Sends a fetch to a leader, and submits the response to this follower's thread. */
     CompletableFuture<FollowerPosition> fetchFrom(ManualShard leader) {
         CompletableFuture<FetchResult> response = new CompletableFuture<>();
-        leader.host.serveReplica(
-                host.following().position().fetch(brokerId, brokerId, 1 << 20),
-                null,
-                Runnable::run,
-                response::complete,
-                leader.nowMs);
+        leader.host
+                .followers()
+                .add(
+                        host.following().position().fetch(brokerId, brokerId, 1 << 20),
+                        null,
+                        Runnable::run,
+                        response::complete,
+                        leader.nowMs);
         leader.poll();
         FetchResult received = response.getNow(null);
         CompletableFuture<FollowerPosition> next = new CompletableFuture<>();

@@ -33,18 +33,6 @@ public record ShardAssignment(
         inSync = List.copyOf(inSync);
     }
 
-    /** Creates the assignment of a shard that is not moving and uses one LSN per entry. */
-    public ShardAssignment(
-            int shardId,
-            int leader,
-            int leaderEpoch,
-            int version,
-            List<Replica> replicas,
-            List<Integer> inSync,
-            long metadataVersion) {
-        this(shardId, leader, leaderEpoch, version, replicas, inSync, metadataVersion, replicas.size(), false);
-    }
-
     /**
      * A broker that holds a replica.
      *
@@ -52,11 +40,7 @@ public record ShardAssignment(
      * @param unfenced whether it is eligible for the ISR
      * @param demoted whether its disk is slow, so that it belongs in the ISR only if writes need it
      */
-    public record Replica(int brokerId, long brokerEpoch, boolean unfenced, boolean demoted) {
-        public Replica(int brokerId, long brokerEpoch, boolean unfenced) {
-            this(brokerId, brokerEpoch, unfenced, false);
-        }
-    }
+    public record Replica(int brokerId, long brokerEpoch, boolean unfenced, boolean demoted) {}
 
     public static ShardAssignment of(ClusterImage image, ShardImage shard) {
         return new ShardAssignment(

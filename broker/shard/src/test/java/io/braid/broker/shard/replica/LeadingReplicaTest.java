@@ -78,7 +78,8 @@ class LeadingReplicaTest {
 
         ShardReplica restarted = ReplicaFixture.replica(1, store.reopened());
         restarted.assign(
-                new ShardAssignment(0, 1, 6, 9, List.of(new ShardAssignment.Replica(1, 1, true)), List.of(1), 9),
+                new ShardAssignment(
+                        0, 1, 6, 9, List.of(new ShardAssignment.Replica(1, 1, true, false)), List.of(1), 9, 1, false),
                 f.nowMs);
         restarted.advanceCommit();
 

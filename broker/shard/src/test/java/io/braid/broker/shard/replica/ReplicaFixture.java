@@ -23,9 +23,10 @@ final class ReplicaFixture {
     ShardAssignment assignmentAt(int atVersion, int leader, int epoch, Integer... inSync) {
         List<ShardAssignment.Replica> replicas = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
-            replicas.add(new ShardAssignment.Replica(id, brokerEpochs[id], !fenced[id]));
+            replicas.add(new ShardAssignment.Replica(id, brokerEpochs[id], !fenced[id], false));
         }
-        return new ShardAssignment(0, leader, epoch, atVersion, replicas, List.of(inSync), atVersion);
+        return new ShardAssignment(
+                0, leader, epoch, atVersion, replicas, List.of(inSync), atVersion, replicas.size(), false);
     }
 
     static ShardReplica replica(int brokerId, MemoryStore store) {
