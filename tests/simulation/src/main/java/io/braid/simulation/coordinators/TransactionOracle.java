@@ -3,8 +3,8 @@ package io.braid.simulation.coordinators;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.TransactionalWriter;
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.broker.shard.replica.ShardStore;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.log.SharedLog;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
@@ -88,7 +88,7 @@ final class TransactionOracle extends Actor {
     @SuppressWarnings("unchecked")
     private Object appendMarkers(Probes.Call call) throws Throwable {
         ShardReplica replica = call.field("replica", ShardReplica.class);
-        ShardStore log = call.field("log", ShardStore.class);
+        SharedLog log = call.field("log", SharedLog.class);
         Consumer<Errors> response = call.argument(Consumer.class);
         long[] endLsn = {Long.MAX_VALUE};
         Consumer<Errors> check = error -> world.check(

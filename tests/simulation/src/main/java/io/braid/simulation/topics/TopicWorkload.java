@@ -1,6 +1,6 @@
 package io.braid.simulation.topics;
 
-import io.braid.broker.shard.replica.ShardStore;
+import io.braid.log.SharedLog;
 import io.braid.log.table.PartitionTable;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
@@ -31,7 +31,7 @@ public final class TopicWorkload extends Actor implements Workload {
         // Every replica runs retention checks, on the thread that owns its tables.
         cluster.probes.after("broker.shard.ShardRetention.start", (machine, call, result) -> {
             if (verifying) {
-                findDeleted(machine, call.field("log", ShardStore.class).partitions());
+                findDeleted(machine, call.field("log", SharedLog.class).partitions());
             }
         });
     }
