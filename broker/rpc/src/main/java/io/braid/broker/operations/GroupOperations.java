@@ -6,12 +6,22 @@ import io.braid.protocol.page.GroupMembersResponse.Summary;
 import io.braid.protocol.page.GroupPartitionsRequest;
 import io.braid.protocol.page.GroupPartitionsResponse;
 import io.braid.protocol.page.PartitionCursor;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Describes a group of any type. The sender must reach its coordinator. */
+/** Describes and changes a group of any type. The sender must reach its coordinator. */
 public record GroupOperations(RequestSender sender, String group) {
+    private static final int FIND_VERSION = 4;
+
+    /** Sends a change that may be the first for any group. The first FindCoordinator request creates the offsets topic. */
+    public <R extends ApiMessage> CompletableFuture<R> change(ApiMessage request, int version, Class<R> type) {
+        return sender.exchange(new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)), FIND_VERSION)
+                .thenCompose(found -> sender.request(request, version, type));
+    }
     /** Returns the group's type, state and member count, or empty if it does not exist. */
     public CompletableFuture<Optional<Summary>> find() {
         return members(Integer.MAX_VALUE)

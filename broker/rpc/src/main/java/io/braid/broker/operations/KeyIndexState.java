@@ -1,5 +1,6 @@
 package io.braid.broker.operations;
 
+import io.braid.broker.handler.Futures;
 import io.braid.protocol.json.Fields;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyQuery;
@@ -33,11 +34,8 @@ public record KeyIndexState(OptionalInt percent) {
                         .request(withoutKeys(broker, topic), KeyApis.VERSION, ReadKeysResponse.class)
                         .exceptionally(failure -> null))
                 .toList();
-        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> of(responses.stream()
-                        .map(CompletableFuture::join)
-                        .filter(Objects::nonNull)
-                        .toList()));
+        return Futures.all(responses)
+                .thenApply(all -> of(all.stream().filter(Objects::nonNull).toList()));
     }
 
     private static ReadKeysRequest withoutKeys(int broker, String topic) {

@@ -10,7 +10,6 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.image.ResourceName;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -36,8 +35,12 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** The routes that list, create and delete ACLs. Thread-safe. */
-public final class AclRoutes {
+/**
+ * The routes that list, create and delete ACLs. Thread-safe.
+ *
+ * @param enabled whether this node enforces ACLs
+ */
+public record AclRoutes(Cluster cluster, boolean enabled) {
     private static final int VERSION = 3;
     private static final String PATH = "/v1/acls";
     private static final String[] FIELDS = {
@@ -46,15 +49,6 @@ public final class AclRoutes {
 
     /** The constants of Kafka's enums that only filters use. */
     private static final Set<String> NOT_IN_ACLS = Set.of("UNKNOWN", "ANY", "MATCH");
-
-    private final Cluster cluster;
-    private final boolean enabled;
-
-    /** @param enabled whether this node enforces ACLs */
-    public AclRoutes(Cluster cluster, boolean enabled) {
-        this.cluster = cluster;
-        this.enabled = enabled;
-    }
 
     public List<Route> routes() {
         return List.of(
@@ -66,14 +60,13 @@ public final class AclRoutes {
     private CompletableFuture<Response> list(Call call) {
         cluster.authorizeDescribe(call);
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         Optional<ResourceName> topic =
                 call.query().text("topic").map(name -> new ResourceName(ResourceType.TOPIC.code(), false, name));
-        PageCollector<AclBinding> acls = new PageCollector<>(paging.after(), paging.limit());
+        PageCollector<AclBinding> acls = paging.collector();
         cluster.image().acls().forEachGrant(grant -> {
             ResourceName resource = grant.pattern();
             if (topic.map(resource::includes).orElse(true)
-                    && (search.occursIn(grant.principal()) || search.occursIn(resource.name()))) {
+                    && (paging.matches(grant.principal()) || paging.matches(resource.name()))) {
                 // A NUL ends each string, so that strings compare before the fields that follow them.
                 String key = grant.principal() + '\0' + resource.type() + resource.name() + '\0' + resource.prefixed();
                 if (acls.mayInclude(key)) {
@@ -103,17 +96,10 @@ public final class AclRoutes {
 
     private CompletableFuture<Response> create(Call call) {
         authorizeChange(call);
-        return call.body()
-                .thenCompose(body -> {
-                    Call.expect(body, FIELDS);
-                    AclBinding acl = parse(field -> Call.string(body, field));
-                    return call.client()
-                            .request(
-                                    new CreateAclsRequestData()
-                                            .setCreations(List.of(CreateAclsRequest.aclCreation(acl))),
-                                    VERSION,
-                                    CreateAclsResponseData.class);
-                })
+        return call.bodyWith(FIELDS)
+                .thenApply(body -> CreateAclsRequest.aclCreation(parse(field -> Call.string(body, field))))
+                .thenApply(acl -> new CreateAclsRequestData().setCreations(List.of(acl)))
+                .thenCompose(request -> call.client().request(request, VERSION, CreateAclsResponseData.class))
                 .thenApply(response -> {
                     response.results().forEach(result -> HttpError.check(result.errorCode(), result.errorMessage()));
                     return Response.empty(HttpResponseStatus.NO_CONTENT);

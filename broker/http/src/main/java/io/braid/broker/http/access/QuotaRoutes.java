@@ -10,7 +10,6 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.broker.operations.Listings;
 import io.braid.image.TopicLimits;
 import io.braid.protocol.json.Fields;
@@ -34,19 +33,14 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryDat
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 
-/** The routes that list and alter quotas. Entity types and quota keys have Kafka's names. Thread-safe. */
-public final class QuotaRoutes {
+/**
+ * The routes that list and alter quotas. Entity types and quota keys have Kafka's names. Thread-safe.
+ *
+ * @param storedBytes returns the size of each prefix that has a storage quota
+ */
+public record QuotaRoutes(Cluster cluster, Supplier<Map<String, Long>> storedBytes) {
     private static final int ALTER_VERSION = 1;
     private static final String TOPIC_PREFIX = "topic-prefix";
-
-    private final Cluster cluster;
-    private final Supplier<Map<String, Long>> storedBytes;
-
-    /** @param storedBytes returns the size of each prefix that has a storage quota */
-    public QuotaRoutes(Cluster cluster, Supplier<Map<String, Long>> storedBytes) {
-        this.cluster = cluster;
-        this.storedBytes = storedBytes;
-    }
 
     public List<Route> routes() {
         return List.of(
@@ -58,16 +52,15 @@ public final class QuotaRoutes {
     private CompletableFuture<Response> list(Call call) {
         cluster.authorizeOnCluster(call, AclOperation.DESCRIBE_CONFIGS);
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         String[] cursor = (paging.after().isEmpty() ? "0:" : paging.after()).split(":", 2);
         if (cursor.length < 2 || !cursor[0].matches("[0-9]{1,9}")) {
-            throw HttpError.invalid("invalid after=" + paging.after() + "; use the next value of the previous page");
+            throw paging.invalidCursor();
         }
         return new Listings(call.client()).quotas(cursor[1]).thenApply(response -> {
             List<EntryData> all = response.entries();
             ListPage<Integer> page = new ListPage<>(
                             IntStream.range(Integer.parseInt(cursor[0]), all.size())
-                                    .filter(index -> matches(all.get(index), search))
+                                    .filter(index -> matches(all.get(index), paging))
                                     .boxed()
                                     .toList(),
                             response.next().isEmpty() ? "" : "0:" + response.next())
@@ -81,9 +74,9 @@ public final class QuotaRoutes {
         });
     }
 
-    private static boolean matches(EntryData entry, Substring search) {
+    private static boolean matches(EntryData entry, Paging paging) {
         return entry.entity().stream()
-                .anyMatch(part -> search.occursIn(part.entityName() == null ? "" : part.entityName()));
+                .anyMatch(part -> paging.matches(part.entityName() == null ? "" : part.entityName()));
     }
 
     private static Optional<String> prefix(EntryData entry) {
@@ -124,12 +117,10 @@ public final class QuotaRoutes {
     private CompletableFuture<Response> alter(Call call) {
         cluster.authorizeOnCluster(call, AclOperation.ALTER_CONFIGS);
         call.checkPreconditions("the list of quotas", true);
-        return call.body()
-                .thenCompose(body -> call.client()
-                        .request(
-                                new AlterClientQuotasRequestData().setEntries(List.of(change(body))),
-                                ALTER_VERSION,
-                                AlterClientQuotasResponseData.class))
+        return call.bodyWith("entity", "limits")
+                .thenApply(body -> new AlterClientQuotasRequestData().setEntries(List.of(change(body))))
+                .thenCompose(
+                        request -> call.client().request(request, ALTER_VERSION, AlterClientQuotasResponseData.class))
                 .thenApply(response -> {
                     response.entries().forEach(result -> HttpError.check(result.errorCode(), result.errorMessage()));
                     return Response.empty(HttpResponseStatus.NO_CONTENT);
@@ -137,7 +128,6 @@ public final class QuotaRoutes {
     }
 
     private static AlterClientQuotasRequestData.EntryData change(ObjectNode body) {
-        Call.expect(body, "entity", "limits");
         JsonNode entity = body.path("entity");
         JsonNode limits = body.path("limits");
         if (!entity.isObject() || entity.isEmpty()) {

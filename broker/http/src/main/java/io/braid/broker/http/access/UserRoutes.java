@@ -8,7 +8,6 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
@@ -31,14 +30,8 @@ import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 
 /** The routes that list users, set their passwords and delete them. Thread-safe. */
-public final class UserRoutes {
+public record UserRoutes(Cluster cluster) {
     private static final int VERSION = 0;
-
-    private final Cluster cluster;
-
-    public UserRoutes(Cluster cluster) {
-        this.cluster = cluster;
-    }
 
     public List<Route> routes() {
         return List.of(
@@ -50,11 +43,9 @@ public final class UserRoutes {
     private CompletableFuture<Response> list(Call call) {
         cluster.authorizeDescribe(call);
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         return describe(call, List.of()).thenApply(all -> {
-            PageCollector<DescribeUserScramCredentialsResult> users =
-                    new PageCollector<>(paging.after(), paging.limit());
-            all.stream().filter(user -> search.occursIn(user.user())).forEach(user -> users.offer(user.user(), user));
+            PageCollector<DescribeUserScramCredentialsResult> users = paging.collector();
+            all.stream().filter(user -> paging.matches(user.user())).forEach(user -> users.offer(user.user(), user));
             return ListPage.of(users.page()).toResponse("users", UserRoutes::fields);
         });
     }
@@ -66,8 +57,7 @@ public final class UserRoutes {
         if (!StandardCharsets.US_ASCII.newEncoder().canEncode(user)) {
             throw HttpError.invalid("SCRAM supports only ASCII user names, not " + user);
         }
-        return call.body().thenCompose(body -> {
-            Call.expect(body, "password");
+        return call.bodyWith("password").thenCompose(body -> {
             String password = Call.string(body, "password")
                     .filter(given -> !given.isEmpty())
                     .orElseThrow(() -> HttpError.invalid("password is required and must not be empty"));
@@ -105,14 +95,12 @@ public final class UserRoutes {
                 throw HttpError.of(Errors.RESOURCE_NOT_FOUND, "user " + user + " does not exist");
             }
             call.checkPreconditions("user " + user, true);
-            return alter(
-                    call,
-                    new AlterUserScramCredentialsRequestData()
-                            .setDeletions(credentials.stream()
-                                    .map(info -> new ScramCredentialDeletion()
-                                            .setName(user)
-                                            .setMechanism(info.mechanism()))
-                                    .toList()));
+            AlterUserScramCredentialsRequestData request = new AlterUserScramCredentialsRequestData();
+            for (CredentialInfo info : credentials) {
+                request.deletions()
+                        .add(new ScramCredentialDeletion().setName(user).setMechanism(info.mechanism()));
+            }
+            return alter(call, request);
         });
     }
 

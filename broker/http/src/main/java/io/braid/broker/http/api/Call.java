@@ -93,6 +93,15 @@ public record Call(
         return content.get().thenApply(JsonInput::tree);
     }
 
+    /** Like {@link #body()}, but rejects all other fields than the given ones. */
+    public CompletableFuture<ObjectNode> bodyWith(String... known) {
+        return content.get().thenApply(bytes -> {
+            ObjectNode body = JsonInput.tree(bytes);
+            expect(body, known);
+            return body;
+        });
+    }
+
     /** Returns a string field of an object, or empty if it is absent or null. */
     public static Optional<String> string(JsonNode object, String field) {
         JsonNode value = object.path(field);

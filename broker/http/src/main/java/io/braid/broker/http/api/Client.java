@@ -9,18 +9,13 @@ import io.braid.broker.reader.Fetched;
 import io.braid.broker.writer.Sender;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
-import io.braid.protocol.keys.KeyApis;
-import io.braid.protocol.keys.KeyQuery;
-import io.braid.protocol.keys.KeyReader;
-import io.braid.protocol.keys.KeyResult;
-import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.util.concurrent.EventExecutor;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -31,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -61,6 +55,7 @@ public final class Client implements RequestSender, AutoCloseable {
 
     private final AtomicLong ids;
     private final Executor threads;
+    private final Request.Peer peer;
     private final ConnectionState connection;
     private final AtomicInteger throttleMs = new AtomicInteger();
     private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
@@ -75,25 +70,15 @@ public final class Client implements RequestSender, AutoCloseable {
         this.gateway = gateway;
         this.ids = ids;
         this.threads = threads;
+        this.peer = peer;
         this.connection = new ConnectionState(ids.incrementAndGet(), LISTENER, peer.address(), principal, peer.loop());
-    }
-
-    private Client(Client other) {
-        this.gateway = other.gateway;
-        this.holder = other.holder;
-        this.ids = other.ids;
-        this.threads = other.threads;
-        this.connection = new ConnectionState(
-                ids.incrementAndGet(),
-                LISTENER,
-                other.connection.remoteAddress(),
-                other.connection.principal(),
-                other.connection.eventLoop());
     }
 
     /** Creates another client for the same user, for work that continues after the HTTP response. */
     public Client fork() {
-        return new Client(this);
+        Client other = new Client(gateway, ids, threads, peer, connection.principal());
+        other.holder = holder;
+        return other;
     }
 
     /** Returns the executor on which the responses arrive. */
@@ -103,10 +88,26 @@ public final class Client implements RequestSender, AutoCloseable {
 
     /** Starts work on this client's executor if the caller is the event loop, and otherwise immediately. */
     public <T> CompletableFuture<T> offLoop(Supplier<CompletableFuture<T>> work) {
-        CompletableFuture<Supplier<CompletableFuture<T>>> start = CompletableFuture.completedFuture(work);
-        return connection.eventLoop().inEventLoop()
-                ? start.thenComposeAsync(Supplier::get, threads)
-                : start.thenCompose(Supplier::get);
+        return start(work, isOnLoop() ? Runnable::run : threads);
+    }
+
+    /** Starts work on the event loop, immediately if the caller runs there. */
+    public <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> work) {
+        return start(work, isOnLoop() ? Runnable::run : eventLoop());
+    }
+
+    private static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> work, Executor executor) {
+        return CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, executor);
+    }
+
+    public boolean isOnLoop() {
+        return connection.eventLoop().inEventLoop();
+    }
+
+    /** Returns a future that completes on this client's executor after a pause. A pause of 0 only yields the thread. */
+    public CompletableFuture<Void> pause(long ms) {
+        return CompletableFuture.runAsync(
+                () -> {}, ms == 0 ? threads : runtime().delayed(ms, TimeUnit.MILLISECONDS, threads));
     }
 
     /** Runs an action once the request has failed or has its response, or its event stream has ended. */
@@ -144,47 +145,29 @@ public final class Client implements RequestSender, AutoCloseable {
     }
 
     public RequestSender broker(int id) {
-        return (request, version) -> requestFromBroker(id, request, version, ApiMessage.class);
+        return (request, version) -> request(OptionalInt.of(id), request, version, ApiMessage.class);
     }
 
     /** Runs an operation on every running broker. Returns the results by broker id, and omits brokers that fail. */
     public <T> CompletableFuture<Map<Integer, T>> onAllBrokers(
             ClusterImage image, Function<RequestSender, CompletableFuture<T>> operation) {
         Map<Integer, T> results = Collections.synchronizedMap(new TreeMap<>());
-        return Futures.all(image.brokers().stream()
-                        .filter(one -> !one.fenced())
-                        .map(one ->
-                                operation.apply(broker(one.id())).thenAccept(result -> results.put(one.id(), result)))
+        return Futures.all(Cluster.runningBrokers(image).stream()
+                        .map(id -> operation.apply(broker(id)).thenAccept(result -> results.put(id, result)))
                         .toList())
                 .handle((done, failure) -> results);
-    }
-
-    /** Sends a request to a specific broker. */
-    public <R extends ApiMessage> CompletableFuture<R> requestFromBroker(
-            int broker, ApiMessage request, int version, Class<R> type) {
-        return request(OptionalInt.of(broker), request, version, type);
     }
 
     private <R extends ApiMessage> CompletableFuture<R> request(
             OptionalInt broker, ApiMessage request, int version, Class<R> type) {
         Pending pending = new Pending();
-        RequestContext context =
-                new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, 0, pending);
+        RequestContext context = context(request, version, pending);
         connection.eventLoop().execute(() -> pending.submit(context, broker));
         return pending.future.thenApplyAsync(type::cast, threads);
     }
 
-    /**
-     * Reads by key, and retries through leader changes. Must be called on the connection's event loop, where the future
-     * completes too: immediately, if this broker leads the shards and has the records in memory. It fails with a {@link
-     * io.braid.protocol.keys.KeyReadException}, without waiting for a quota or for an index that is being built.
-     */
-    public CompletableFuture<KeyResult> readKeys(KeyQuery query, long timeoutMs) {
-        return KeyReader.read(query, new KeyTransport(), timeoutMs, false);
-    }
-
     /** Returns the event loop of the HTTP connection. */
-    public Executor eventLoop() {
+    public EventExecutor eventLoop() {
         return connection.eventLoop();
     }
 
@@ -194,12 +177,14 @@ public final class Client implements RequestSender, AutoCloseable {
      */
     public CompletableFuture<ApiMessage> requestOnLoop(ApiMessage request, int version) {
         Pending pending = new Pending();
-        pending.submit(
-                new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, 0, pending),
-                OptionalInt.empty());
+        pending.submit(context(request, version, pending), OptionalInt.empty());
         return pending.future.isDone()
                 ? pending.future
                 : pending.future.whenCompleteAsync((response, failure) -> {}, connection.eventLoop());
+    }
+
+    private RequestContext context(ApiMessage request, int version, Pending pending) {
+        return new RequestContext(connection, request.apiKey(), (short) version, CLIENT_ID, request, 0, pending);
     }
 
     /** Returns and resets the throttle time that quotas have imposed on this client. */
@@ -264,40 +249,6 @@ public final class Client implements RequestSender, AutoCloseable {
         @Override
         public void close(RequestContext request, String reason) {
             future.completeExceptionally(HttpError.of(Errors.BROKER_NOT_AVAILABLE, reason));
-        }
-    }
-
-    /** Asks this broker first, because its response names the other leaders. */
-    private final class KeyTransport implements KeyReader.Transport {
-        @Override
-        public List<Integer> guessLeaders(List<byte[]> keys) {
-            return List.of(KeyApis.ANY_BROKER);
-        }
-
-        @Override
-        public CompletableFuture<ReadKeysResponse> send(ReadKeysRequest request) {
-            if (connection.closed()) {
-                return CompletableFuture.failedFuture(HttpError.of(Errors.REQUEST_TIMED_OUT));
-            }
-            Pending pending = new Pending();
-            gateway.accept(
-                    new RequestContext(connection, request.apiKey(), KeyApis.VERSION, CLIENT_ID, request, 0, pending),
-                    OptionalInt.empty());
-            BiFunction<ApiMessage, Throwable, ReadKeysResponse> outcome = (response, failure) ->
-                    failure == null ? (ReadKeysResponse) response : KeyReader.lost(failure.getMessage());
-            return pending.future.isDone()
-                    ? pending.future.handle(outcome)
-                    : pending.future.handleAsync(outcome, connection.eventLoop());
-        }
-
-        @Override
-        public void schedule(long delayMs, Runnable task) {
-            var unused = connection.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
-        }
-
-        @Override
-        public long nowMs() {
-            return runtime().monotonicMs();
         }
     }
 

@@ -4,9 +4,11 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.operations.GroupOperations;
+import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -29,9 +31,7 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
 
     /** Returns a topic, or empty if it does not exist. Rejects a caller who may not describe it. */
     public Optional<TopicImage> topic(Call call, String name) {
-        if (!authorizer.allowsOnTopic(call.caller(), AclOperation.DESCRIBE, name)) {
-            throw HttpError.of(Errors.TOPIC_AUTHORIZATION_FAILED, "no DESCRIBE permission on topic " + name);
-        }
+        authorize(call, AclOperation.DESCRIBE, name);
         return image().topic(name);
     }
 
@@ -47,6 +47,13 @@ public record Cluster(int nodeId, MetadataSource metadata, Authorizer authorizer
         return !image.hasTopicFiles() || image.isTopicInMemory(call.path("topic"))
                 ? handler.apply(topic(call))
                 : call.client().offLoop(() -> handler.apply(topic(call)));
+    }
+
+    public static List<Integer> runningBrokers(ClusterImage image) {
+        return image.brokers().stream()
+                .filter(broker -> !broker.fenced())
+                .map(BrokerImage::id)
+                .toList();
     }
 
     public boolean hasKeyIndex(TopicImage topic) {

@@ -12,8 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Authenticates HTTP requests. Thread-safe. */
-public final class HttpAuthenticator {
+/**
+ * Authenticates HTTP requests, and mirrors the security of the node's Kafka listeners. Thread-safe.
+ *
+ * @param secured whether clients must authenticate
+ * @param remotelyReachable whether any of these listeners is reachable from other hosts; applies only if
+ *     {@code secured} is false
+ */
+public record HttpAuthenticator(boolean secured, boolean remotelyReachable, Passwords passwords) {
     private static final String BASIC = "Basic ";
 
     /** Verifies passwords, with a delay that grows after repeated failures. */
@@ -23,30 +29,8 @@ public final class HttpAuthenticator {
         CompletableFuture<Optional<Identity>> check(String user, String password, InetAddress from);
     }
 
-    private final boolean secured;
-    private final boolean remotelyReachable;
-    private final Passwords passwords;
-
-    /**
-     * Creates an authenticator that mirrors the security of the node's Kafka listeners.
-     *
-     * @param secured whether clients must authenticate
-     * @param remotelyReachable whether any of these listeners is reachable from other hosts; applies only if
-     *     {@code secured} is false
-     */
-    public HttpAuthenticator(boolean secured, boolean remotelyReachable, Passwords passwords) {
-        this.secured = secured;
-        this.remotelyReachable = remotelyReachable;
-        this.passwords = passwords;
-    }
-
     CompletableFuture<Identity> authenticate(Request request) {
         return authenticate(request, "ADMIN");
-    }
-
-    /** Returns whether clients must authenticate. */
-    boolean isSecured() {
-        return secured;
     }
 
     CompletableFuture<Identity> authenticate(Request request, String listener) {

@@ -87,6 +87,11 @@ public final class HttpError extends RuntimeException {
         return of(Errors.INVALID_REQUEST, message);
     }
 
+    /** Creates the error for an exceeded quota or share. */
+    public static HttpError overQuota(String message, long retryAfterSeconds) {
+        return of(Errors.THROTTLING_QUOTA_EXCEEDED, message).with("retry-after", Long.toString(retryAfterSeconds));
+    }
+
     /** Creates the error for a failed {@code If-Match} or {@code If-None-Match} condition. */
     public static HttpError preconditionFailed(String message) {
         return new HttpError(HttpResponseStatus.PRECONDITION_FAILED, "PRECONDITION_FAILED", message);

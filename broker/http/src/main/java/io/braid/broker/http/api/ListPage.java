@@ -44,11 +44,11 @@ public record ListPage<T>(List<T> entries, String next, boolean partial) {
     }
 
     /** For a search, reports the number of these entries that it has covered if its results end at a cursor. */
-    public Fields scanned(Substring search, Function<T, String> cursor, String end) {
+    public Fields scanned(Paging paging, Function<T, String> cursor, String end) {
         long covered = entries.stream()
                 .filter(entry -> end.isEmpty() || cursor.apply(entry).compareTo(end) <= 0)
                 .count();
-        return new Fields().withIf(!search.isEmpty(), "scanned", covered);
+        return new Fields().withIf(paging.isSearch(), "scanned", covered);
     }
 
     /** Keeps the first entries. {@code cursor} returns the cursor that follows an entry. */

@@ -3,10 +3,8 @@ package io.braid.broker.http.api;
 import io.braid.broker.http.HttpLimits;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.SharedBudget;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -121,10 +119,7 @@ public final class SharedCapacity {
                     force(wanted);
                     return;
                 }
-                Optional<HttpError> rejection = check(more);
-                if (rejection.isPresent()) {
-                    throw rejection.get();
-                }
+                check(more);
                 if (closed) {
                     return;
                 }
@@ -164,32 +159,28 @@ public final class SharedCapacity {
             return baseSize + (amount > exemptSize ? amount : 0);
         }
 
-        private Optional<HttpError> overShare(String who, long share) {
-            return Optional.of(new HttpError(
-                            HttpResponseStatus.TOO_MANY_REQUESTS,
-                            Errors.THROTTLING_QUOTA_EXCEEDED.name(),
-                            who + " may have at most " + share + " " + unit + "; retry later")
-                    .with("retry-after", "1"));
+        private HttpError overShare(String who, long share) {
+            return HttpError.overQuota(who + " may have at most " + share + " " + unit + "; retry later", 1);
         }
 
-        private Optional<HttpError> check(long more) {
+        private void check(long more) {
             long held = byUser.getOrDefault(user, 0L);
             long share = total * HttpLimits.USER_PERCENT / 100;
             boolean anonymous = user.equals(Principal.ANONYMOUS);
             if (!anonymous && held + more > share && held > charged) {
-                return overShare("a user", share);
+                throw overShare("a user", share);
             }
             long ofHolder = holder.equals(user) ? 0 : byUser.getOrDefault(holder, 0L);
             long holderShare = total * HttpLimits.HOLDER_PERCENT / 100;
             if (ofHolder + more > holderShare && ofHolder > charged) {
-                return overShare("the holder of a token", holderShare);
+                throw overShare("the holder of a token", holderShare);
             }
             long available = anonymous || held + more <= total / 16 ? total : total - total / 4;
-            return used + more <= available
-                    ? Optional.empty()
-                    : Optional.of(HttpError.of(
-                            Errors.BROKER_NOT_AVAILABLE,
-                            "the node is busy: its limit is " + total + " " + unit + "; retry later"));
+            if (used + more > available) {
+                throw HttpError.of(
+                        Errors.BROKER_NOT_AVAILABLE,
+                        "the node is busy: its limit is " + total + " " + unit + "; retry later");
+            }
         }
 
         @Override

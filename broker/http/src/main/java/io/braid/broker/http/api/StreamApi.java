@@ -143,7 +143,7 @@ public final class StreamApi implements HttpService {
 
     private void serveUser(Exchange exchange) {
         Request request = exchange.request();
-        boolean named = logins.users().isSecured()
+        boolean named = logins.users().secured()
                 && (request.header(HttpHeaderNames.AUTHORIZATION).isPresent()
                         || !request.peer().certificatePrincipal().equals(Principal.ANONYMOUS));
         if (!named && logins.tokens().isPresent()) {

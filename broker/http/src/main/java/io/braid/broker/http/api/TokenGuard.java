@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Enforces the scope of a token and the quotas of its holder before a route runs. It denies every route that it does not name, so a new route is closed to tokens until it is
@@ -98,7 +97,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         ClusterImage image = cluster.image();
         return image.hasTopicFiles()
                         && !image.isTopicInMemory(topic)
-                        && call.request().peer().loop().inEventLoop()
+                        && call.client().isOnLoop()
                 ? CompletableFuture.supplyAsync(
                                 () -> image.topic(topic), call.client().executor())
                         .thenApplyAsync(Optional::isPresent, call.client().eventLoop())
@@ -107,11 +106,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
 
     private static void reject(Optional<HolderQuotas.Excess> excess) {
         if (excess.isPresent()) {
-            throw new HttpError(
-                            HttpResponseStatus.TOO_MANY_REQUESTS,
-                            Errors.THROTTLING_QUOTA_EXCEEDED.name(),
-                            excess.get().message())
-                    .with("retry-after", Long.toString(excess.get().waitMs() / 1000 + 1));
+            throw HttpError.overQuota(excess.get().message(), excess.get().waitMs() / 1000 + 1);
         }
     }
 

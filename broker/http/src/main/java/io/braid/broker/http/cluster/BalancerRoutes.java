@@ -18,7 +18,8 @@ public record BalancerRoutes(Cluster cluster) {
 
     private CompletableFuture<Response> describe(Call call) {
         return call.client()
-                .requestFromBroker(cluster.nodeId(), new DescribeBalancerRequest(), 0, DescribeBalancerResponse.class)
+                .broker(cluster.nodeId())
+                .request(new DescribeBalancerRequest(), 0, DescribeBalancerResponse.class)
                 .thenApply(response -> {
                     HttpError.check(response.error().code(), response.message());
                     return Response.json(response.status().fields());

@@ -23,20 +23,13 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The routes for cluster-wide information. Thread-safe. */
-public final class ClusterRoutes {
+/**
+ * The routes for cluster-wide information. Thread-safe.
+ *
+ * @param version the release version, or "" if it is unknown
+ */
+public record ClusterRoutes(Cluster cluster, RecentTraffic history, String version) {
     private static final int MINUTES = 60;
-
-    private final Cluster cluster;
-    private final RecentTraffic history;
-    private final String version;
-
-    /** Creates the routes. {@code version} is the release version, or "" if it is unknown. */
-    public ClusterRoutes(Cluster cluster, RecentTraffic history, String version) {
-        this.cluster = cluster;
-        this.history = history;
-        this.version = version;
-    }
 
     public List<Route> routes() {
         return List.of(

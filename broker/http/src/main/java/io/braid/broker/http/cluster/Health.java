@@ -2,6 +2,7 @@ package io.braid.broker.http.cluster;
 
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.Cluster;
 import io.braid.broker.operations.QuorumState;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.DescribeHealthRequest;
@@ -29,22 +30,21 @@ final class Health {
     static CompletableFuture<Map<Integer, DescribeHealthResponse>> reports(
             Client client, ClusterImage image, int self) {
         boolean all = image.metadataVersion() >= MetadataVersion.HEALTH_CHECKS;
-        return Futures.all(image.brokers().stream()
-                        .filter(broker -> !broker.fenced() && (all || broker.id() == self))
-                        .map(broker -> report(client, broker.id()).thenApply(report -> Map.entry(broker.id(), report)))
+        return Futures.all(Cluster.runningBrokers(image).stream()
+                        .filter(id -> all || id == self)
+                        .map(id -> report(client, id).thenApply(report -> Map.entry(id, report)))
                         .toList())
                 .thenApply(
                         reports -> reports.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
     }
 
     private static CompletableFuture<DescribeHealthResponse> report(Client client, int broker) {
-        return client.runtime()
-                .completeOnTimeout(
-                        client.requestFromBroker(broker, new DescribeHealthRequest(), 0, DescribeHealthResponse.class)
-                                .exceptionally(failure ->
-                                        new DescribeHealthResponse(Errors.BROKER_NOT_AVAILABLE, "the request failed")),
-                        new DescribeHealthResponse(Errors.REQUEST_TIMED_OUT, "the request timed out"),
-                        TimeUnit.SECONDS.toMillis(TIMEOUT_S));
+        CompletableFuture<DescribeHealthResponse> report = client.broker(broker)
+                .request(new DescribeHealthRequest(), 0, DescribeHealthResponse.class)
+                .exceptionally(
+                        failure -> new DescribeHealthResponse(Errors.BROKER_NOT_AVAILABLE, "the request failed"));
+        var late = new DescribeHealthResponse(Errors.REQUEST_TIMED_OUT, "the request timed out");
+        return client.runtime().completeOnTimeout(report, late, TimeUnit.SECONDS.toMillis(TIMEOUT_S));
     }
 
     /**

@@ -18,12 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The routes that describe the cluster's object storage and start uploads. Thread-safe. */
-public final class StorageRoutes {
-    private final Cluster cluster;
-
-    public StorageRoutes(Cluster cluster) {
-        this.cluster = cluster;
-    }
+public record StorageRoutes(Cluster cluster) {
 
     public List<Route> routes() {
         return List.of(

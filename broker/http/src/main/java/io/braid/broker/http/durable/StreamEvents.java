@@ -89,7 +89,7 @@ final class StreamEvents {
         long nowMs = runtime.monotonicMs();
         long pauseMs = Math.min(call.client().readPauseMs(), renewAtMs - nowMs);
         if (pauseMs > 0 && !stream.closed()) {
-            call.request().peer().loop().schedule(this::next, pauseMs, TimeUnit.MILLISECONDS);
+            call.client().eventLoop().schedule(this::next, pauseMs, TimeUnit.MILLISECONDS);
         } else if (nowMs < renewAtMs) {
             then(subscription.next(renewAtMs - nowMs), page -> page.ifPresentOrElse(this::onPage, this::next));
         } else {

@@ -26,24 +26,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** The routes of the Durable Streams protocol. Immutable. */
-public final class StreamRoutes {
+public record StreamRoutes(Cluster cluster, StreamStore store, SharedReader reader, int longPollMs) {
     /** A larger body is parsed on a worker thread. */
     private static final int MAX_LOOP_BYTES = 64 << 10;
 
     /** The estimated heap size of a message on its way into a batch, apart from its bytes. */
     private static final int MESSAGE_BYTES = 128;
-
-    private final Cluster cluster;
-    private final StreamStore store;
-    private final SharedReader reader;
-    private final int longPollMs;
-
-    public StreamRoutes(Cluster cluster, StreamStore store, SharedReader reader, int longPollMs) {
-        this.cluster = cluster;
-        this.store = store;
-        this.reader = reader;
-        this.longPollMs = longPollMs;
-    }
 
     public List<Route> routes() {
         return List.of(

@@ -91,14 +91,14 @@ final class StreamSource {
     }
 
     private CompletableFuture<Page> read(Position from) {
-        return reader.read(call.caller(), call.request().peer().loop(), topic, 0, from, CHUNK_BYTES);
+        return reader.read(call.caller(), call.client().eventLoop(), topic, 0, from, CHUNK_BYTES);
     }
 
     /** Follows the stream after a chunk that this request has just read. */
     Subscription subscribe(Chunk first) {
         Subscription subscription = reader.subscribe(
                 call.caller(),
-                call.request().peer().loop(),
+                call.client().eventLoop(),
                 topic,
                 Map.of(0, first.next().position()),
                 Optional.empty());

@@ -6,7 +6,6 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
-import io.braid.broker.http.api.Substring;
 import io.braid.broker.operations.GroupLag;
 import io.braid.broker.operations.GroupOperations;
 import io.braid.broker.operations.Listings;
@@ -29,13 +28,12 @@ final class GroupList {
     /** A substring search covers one page of the coordinators, and reports how many groups that is. */
     static CompletableFuture<Response> page(Call call) {
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         boolean recent = call.query().flag("recent");
         boolean withLag = call.query().flag("lag");
         Client client = call.client();
         GroupsPageRequest request =
                 new GroupsPageRequest(call.query().text("prefix", ""), paging.after(), List.of(), List.of());
-        return groups(client, request).thenCompose(all -> all.filter(group -> search.occursIn(group.id()))
+        return groups(client, request).thenCompose(all -> all.filter(group -> paging.matches(group.id()))
                 .limit(paging.limit(), Group::id)
                 .lookUp(client.runtime(), Group::id, group -> (withLag
                                         && GroupType.parse(group.type()) != GroupType.SHARE
@@ -45,7 +43,7 @@ final class GroupList {
                                 : CompletableFuture.completedFuture(Optional.<GroupLag>empty()))
                         .thenCompose(lag -> row(client, group, lag)))
                 .thenApply(page ->
-                        page.toResponse("groups", GroupList::fields, all.scanned(search, Group::id, page.next()))));
+                        page.toResponse("groups", GroupList::fields, all.scanned(paging, Group::id, page.next()))));
     }
 
     /** Lists the groups that have committed offsets or assigned partitions in a topic, with their lag in it. */

@@ -11,6 +11,7 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.OffsetSpec;
 import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.operations.GroupOperations;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -23,8 +24,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -32,18 +31,11 @@ import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The routes that list, describe and delete groups and reset their offsets. Thread-safe. */
-public final class GroupRoutes {
+public record GroupRoutes(Cluster cluster) {
     private static final int COMMIT_VERSION = 8;
-    private static final int FIND_VERSION = 4;
     private static final int DELETE_VERSION = 2;
     /** The limit for partitions in one offset reset. */
     private static final int MAX_PARTITIONS = HttpLimits.MAX_RESET_PARTITIONS;
-
-    private final Cluster cluster;
-
-    public GroupRoutes(Cluster cluster) {
-        this.cluster = cluster;
-    }
 
     public List<Route> routes() {
         return List.of(
@@ -168,11 +160,8 @@ public final class GroupRoutes {
                 .setGroupId(group)
                 .setGenerationIdOrMemberEpoch(-1)
                 .setTopics(List.of(committed));
-        // The first FindCoordinator request creates the offsets topic.
-        FindCoordinatorRequestData coordinator = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group));
-        return call.client()
-                .request(coordinator, FIND_VERSION, FindCoordinatorResponseData.class)
-                .thenCompose(found -> call.client().request(request, COMMIT_VERSION, OffsetCommitResponseData.class))
+        return new GroupOperations(call.client(), group)
+                .change(request, COMMIT_VERSION, OffsetCommitResponseData.class)
                 .thenAccept(response -> response.topics().forEach(one -> one.partitions()
                         .forEach(partition -> check(group, Errors.forCode(partition.errorCode())))));
     }

@@ -49,7 +49,7 @@ final class GroupView {
         this.client = call.client();
         this.group = call.path("group");
         this.paging = Paging.of(call.query());
-        this.from = parseCursor(paging.after());
+        this.from = parseCursor(paging);
     }
 
     static CompletableFuture<Response> of(Cluster cluster, Call call) {
@@ -68,13 +68,14 @@ final class GroupView {
     }
 
     /** Parses a page cursor of the form {@code topic:partition}. */
-    private static PartitionCursor parseCursor(String after) {
+    private static PartitionCursor parseCursor(Paging paging) {
+        String after = paging.after();
         if (after.isEmpty()) {
             return PartitionCursor.START;
         }
         int colon = after.lastIndexOf(':');
         if (colon < 1 || !after.substring(colon + 1).matches("[0-9]{1,9}")) {
-            throw HttpError.invalid("invalid after=" + after + "; use the next value of the previous page");
+            throw paging.invalidCursor();
         }
         return new PartitionCursor(after.substring(0, colon), Integer.parseInt(after.substring(colon + 1)) + 1);
     }
@@ -124,15 +125,12 @@ final class GroupView {
         Optional<String> next = more && !shown.isEmpty()
                 ? Optional.of(shown.get(shown.size() - 1).name()).map(last -> last.topic() + ":" + last.partition())
                 : Optional.empty();
-        return timeLags(page, shown, lag).thenApply(times -> respond(members, shown, lag, times, next));
+        return timeLags(page, shown, lag)
+                .thenApply(times ->
+                        Response.json(fields(members, shown, lag, times).with("next", next)));
     }
 
-    private Response respond(
-            GroupMembersResponse members,
-            List<GroupPartition> rows,
-            GroupLag lag,
-            TimeLags times,
-            Optional<String> next) {
+    private Fields fields(GroupMembersResponse members, List<GroupPartition> rows, GroupLag lag, TimeLags times) {
         // An older coordinator reports no partition counts, and only this page is known.
         Map<String, Integer> held = new HashMap<>();
         rows.forEach(row -> row.member().ifPresent(member -> held.merge(member.id(), 1, Integer::sum)));
@@ -144,7 +142,7 @@ final class GroupView {
                     .with("host", member.host())
                     .with("partitions", members.partitionCount(i).orElse(held.getOrDefault(member.id(), 0)));
         });
-        return Response.json(Fields.of("id", group)
+        return Fields.of("id", group)
                 .with("type", members.group().type())
                 .with("state", members.group().state())
                 .with("assignor", members.group().assignor())
@@ -154,8 +152,7 @@ final class GroupView {
                 .withAll(lagFields(lag))
                 .withAll(times.maximum())
                 .with("history", history(members.lags()))
-                .with("partitions", rows.stream().map(row -> fields(row, times.of(row.name()))))
-                .with("next", next));
+                .with("partitions", rows.stream().map(row -> fields(row, times.of(row.name()))));
     }
 
     /** Returns the id of the group's coordinator, or -1 if it has none. */

@@ -19,13 +19,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
 /** The routes that list and describe mirror links. Thread-safe. */
-public final class MirrorRoutes {
-
-    private final Cluster cluster;
-
-    public MirrorRoutes(Cluster cluster) {
-        this.cluster = cluster;
-    }
+public record MirrorRoutes(Cluster cluster) {
 
     public List<Route> routes() {
         return List.of(

@@ -111,18 +111,15 @@ public final class QueueRoutes {
     private CompletableFuture<Response> configure(Call call) {
         String group = cluster.group(call, AclOperation.ALTER_CONFIGS);
         call.checkPreconditions("the configuration of group " + group, true);
-        return call.body().thenCompose(body -> {
-            Call.expect(body, "settings");
-            return Settings.alter(call, ConfigResource.Type.GROUP, group, Settings.parse(body));
-        });
+        return call.bodyWith("settings")
+                .thenCompose(body -> Settings.alter(call, ConfigResource.Type.GROUP, group, Settings.parse(body)));
     }
 
     private CompletableFuture<Response> redrive(Call call) {
         String group = cluster.group(call, AclOperation.READ);
         call.checkPreconditions("this route", true);
-        return call.body()
+        return call.bodyWith("topic")
                 .thenCompose(body -> {
-                    Call.expect(body, "topic");
                     Optional<String> topic = Call.string(body, "topic");
                     if (topic.filter(String::isEmpty).isPresent()) {
                         throw HttpError.invalid("topic is empty; omit it to select all topics");

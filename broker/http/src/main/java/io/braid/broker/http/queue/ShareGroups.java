@@ -4,20 +4,17 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.operations.GroupOperations;
 import io.braid.protocol.page.GroupMembersResponse.Summary;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Finds and creates the share group that a request's path names, at its coordinator. */
 record ShareGroups(Cluster cluster) {
-    private static final int FIND_VERSION = 4;
     private static final int ALTER_VERSION = 0;
 
     /** Returns the group, or empty if it does not exist. Rejects a group of another type. */
@@ -42,15 +39,9 @@ record ShareGroups(Cluster cluster) {
     }
 
     private static CompletableFuture<Void> create(Client client, String group) {
-        // The first FindCoordinator request creates the offsets topic.
-        return client.request(
-                        new FindCoordinatorRequestData().setCoordinatorKeys(List.of(group)),
-                        FIND_VERSION,
-                        FindCoordinatorResponseData.class)
-                .thenCompose(found -> client.request(
-                        new AlterShareGroupOffsetsRequestData().setGroupId(group),
-                        ALTER_VERSION,
-                        AlterShareGroupOffsetsResponseData.class))
+        AlterShareGroupOffsetsRequestData request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+        return new GroupOperations(client, group)
+                .change(request, ALTER_VERSION, AlterShareGroupOffsetsResponseData.class)
                 .thenAccept(response -> {
                     if (response.errorCode() != Errors.NON_EMPTY_GROUP.code()) { // a member has just created the group
                         HttpError.check(response.errorCode(), response.errorMessage());

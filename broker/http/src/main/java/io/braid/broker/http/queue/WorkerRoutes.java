@@ -50,8 +50,7 @@ public final class WorkerRoutes {
 
     private CompletableFuture<Response> receive(Call call) {
         admit(call);
-        return call.body().thenCompose(body -> {
-            Call.expect(body, "topic", "maxRecords", "waitMs");
+        return call.bodyWith("topic", "maxRecords", "waitMs").thenCompose(body -> {
             String name =
                     Call.string(body, "topic").orElseThrow(() -> HttpError.invalid("the field topic is required"));
             cluster.authorize(call, AclOperation.READ, name);
@@ -71,7 +70,7 @@ public final class WorkerRoutes {
 
     private CompletableFuture<Response> acknowledge(Call call, AcknowledgeType type) {
         String group = admit(call);
-        return call.body().thenCompose(body -> {
+        return call.bodyWith("receipts").thenCompose(body -> {
             Set<Receipt> receipts = receipts(group, body);
             return Acknowledger.send(call.client(), group, type.id, receipts)
                     .thenApply(failures -> toResponse(group, receipts, failures));
@@ -91,7 +90,6 @@ public final class WorkerRoutes {
     }
 
     private static Set<Receipt> receipts(String group, JsonNode body) {
-        Call.expect(body, "receipts");
         JsonNode given = body.path("receipts");
         if (!given.isArray() || given.size() > HttpLimits.MAX_RECEIPTS) {
             throw HttpError.invalid("receipts must be an array of at most " + HttpLimits.MAX_RECEIPTS + " strings");

@@ -144,7 +144,7 @@ public final class AcquiredRecords {
             placeholder = Optional.empty();
             if (!locks.isEmpty() && locks.element().offset() == record.offset()) {
                 Lock lock = locks.remove();
-                select(lock, () -> RecordReading.stored(lock.partition(), record, Fetched.MAX_BYTES, decoder)
+                select(lock, () -> StoredRecord.of(lock.partition(), record, Fetched.MAX_BYTES, decoder)
                         .orPlaceholder());
             }
             return !locks.isEmpty() && hasRoom();

@@ -16,28 +16,13 @@ import org.apache.kafka.common.protocol.Errors;
  * Applies HTTP preconditions to a write. A conditional append can require only one end offset, so this class tries an
  * offset that satisfies the preconditions. If the partition reports a different end offset that also satisfies them, it
  * retries with that offset. Immutable.
+ *
+ * @param copiedEnd the offset up to which the tags of a link's source describe the same records here, or -1
+ * @param writing prepares a write that requires the given end offset, or an unconditional write if it is empty
  */
-final class ConditionalWrite {
+record ConditionalWrite(
+        Preconditions conditions, TopicTag tag, long copiedEnd, Function<OptionalLong, RecordWriting> writing) {
     private static final int MAX_ATTEMPTS = 20;
-
-    private final Preconditions conditions;
-    private final TopicTag tag;
-    private final long copiedEnd;
-    private final Function<OptionalLong, RecordWriting> writing;
-
-    /**
-     * Creates the write.
-     *
-     * @param copiedEnd the offset up to which the tags of a link's source describe the same records here, or -1
-     * @param writing prepares a write that requires the given end offset, or an unconditional write if it is empty
-     */
-    ConditionalWrite(
-            Preconditions conditions, TopicTag tag, long copiedEnd, Function<OptionalLong, RecordWriting> writing) {
-        this.conditions = conditions;
-        this.tag = tag;
-        this.copiedEnd = copiedEnd;
-        this.writing = writing;
-    }
 
     /** Returns whether a write may create its topic. A missing topic satisfies {@code If-Match: "0"}. */
     static boolean allowsCreation(Preconditions conditions) {

@@ -2,7 +2,6 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.http.api.HttpError;
 import io.braid.broker.reader.Position;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -81,10 +80,7 @@ final class CursorEpochs {
                     Map<Integer, Long> common = new TreeMap<>(offsets);
                     for (EpochEndOffset end :
                             response.topics().find(topic.name()).partitions()) {
-                        HttpError.check(
-                                end.errorCode(),
-                                "cannot read partition " + end.partition() + " of " + topic.name() + ": "
-                                        + Errors.forCode(end.errorCode()).message());
+                        RecordSource.check(topic, end.partition(), Errors.forCode(end.errorCode()));
                         // A log that has returned to an earlier epoch reports -1, so the reader starts over.
                         common.merge(end.partition(), Math.max(0, end.endOffset()), Math::min);
                     }

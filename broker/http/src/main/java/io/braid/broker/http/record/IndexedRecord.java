@@ -37,7 +37,7 @@ final class IndexedRecord implements Record {
         if (isTooLarge()) {
             return StoredRecord.large(partition(), offset(), timestamp(), sizeInBytes());
         }
-        StoredRecord stored = RecordReading.stored(partition(), this, maxValue, decoder);
+        StoredRecord stored = StoredRecord.of(partition(), this, maxValue, decoder);
         return headerCount == 0 ? stored : stored.orPlaceholder();
     }
 

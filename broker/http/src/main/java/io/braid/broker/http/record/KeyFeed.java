@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,7 @@ import java.util.function.LongConsumer;
 final class KeyFeed implements EventFeed {
     private static final long POLL_MS = 250;
 
-    private final RecordSource source;
+    private final Client client;
     private final RecordQuery query;
     private final ByOffset live;
     private KeyScan scan; // null once the stream has caught up
@@ -21,9 +22,9 @@ final class KeyFeed implements EventFeed {
     private boolean closed;
     private EventChunk unsent; // null unless the memory budget has rejected it
 
-    KeyFeed(KeyScan scan, RecordSource source, RecordQuery query, ByOffset live) {
+    KeyFeed(KeyScan scan, Client client, RecordQuery query, ByOffset live) {
         this.scan = scan;
-        this.source = source;
+        this.client = client;
         this.query = query;
         this.live = live;
     }
@@ -43,7 +44,7 @@ final class KeyFeed implements EventFeed {
         }
         EventChunk chunk = new EventChunk(query);
         String before = scan.cursor();
-        return CompletableFuture.runAsync(() -> {}, source.after(scan.isDone() ? POLL_MS : 0))
+        return client.pause(scan.isDone() ? POLL_MS : 0)
                 .thenCompose(waited -> scan.step(FETCH_BYTES, record -> {
                     chunk.addRecord(scan.cursor(), record);
                     return chunk.hasRoom();
@@ -58,7 +59,7 @@ final class KeyFeed implements EventFeed {
                     return charged(chunk, charge);
                 })
                 .exceptionallyCompose(failure -> KeySource.needsScan(failure) && !query.scans()
-                        ? CompletableFuture.completedFuture(charge).thenComposeAsync(this::fetch, source.eventLoop())
+                        ? client.onLoop(() -> fetch(charge))
                         : CompletableFuture.failedFuture(failure));
     }
 

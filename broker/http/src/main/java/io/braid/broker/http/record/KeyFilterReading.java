@@ -56,10 +56,7 @@ final class KeyFilterReading {
     }
 
     private CompletableFuture<Void> step(int maxBytes) {
-        return scan.step((int) Math.min(maxBytes, query.maxBytes() - scan.scannedBytes()), record -> {
-            page.add(record);
-            return !page.isFull();
-        });
+        return scan.step((int) Math.min(maxBytes, query.maxBytes() - scan.scannedBytes()), page::add);
     }
 
     private boolean isComplete() {

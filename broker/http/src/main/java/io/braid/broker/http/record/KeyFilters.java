@@ -35,7 +35,7 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
         return KeyScan.open(new KeySource(call), source, query, decoder, true)
                 .thenCompose(scan -> scan.keyExists()
                         .thenApply(exists -> exists || !mayBeEncoded()
-                                ? Optional.<EventFeed>of(new KeyFeed(scan, source, query, live))
+                                ? Optional.<EventFeed>of(new KeyFeed(scan, call.client(), query, live))
                                 : Optional.<EventFeed>empty()))
                 .exceptionally(KeyFilters::scanInstead);
     }

@@ -14,7 +14,6 @@ import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,6 @@ final class KeySource implements KeyReader.Transport {
     private static final List<Integer> THIS_BROKER = List.of(KeyApis.ANY_BROKER);
 
     private final Client client;
-    private final EventExecutor loop;
     private final Lease memory;
 
     /** The page of one key, with records whose schemas are loaded. */
@@ -58,7 +56,6 @@ final class KeySource implements KeyReader.Transport {
     KeySource(Call call) {
         this.client = call.client();
         this.memory = call.memory();
-        this.loop = call.request().peer().loop();
     }
 
     /** Returns whether a scan may succeed where a read has failed: without a complete index, or beyond a limit of the index. */
@@ -77,10 +74,7 @@ final class KeySource implements KeyReader.Transport {
 
     /** Completes on the event loop, and fails with an {@link HttpError}. */
     CompletableFuture<KeyResult> read(KeyQuery query) {
-        CompletableFuture<KeyResult> result = loop.inEventLoop()
-                ? KeyReader.read(query, this, TIMEOUT_MS, false)
-                : CompletableFuture.completedFuture(query)
-                        .thenComposeAsync(same -> KeyReader.read(same, this, TIMEOUT_MS, false), loop);
+        CompletableFuture<KeyResult> result = client.onLoop(() -> KeyReader.read(query, this, TIMEOUT_MS, false));
         return result.isDone() && !result.isCompletedExceptionally()
                 ? result
                 : result.exceptionally(failure -> {
@@ -150,7 +144,7 @@ final class KeySource implements KeyReader.Transport {
 
     @Override
     public void schedule(long delayMs, Runnable task) {
-        var unused = loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+        var unused = client.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -26,16 +26,8 @@ public final class OffsetSpec {
                 return CompletableFuture.completedFuture(ends);
             }
             if (spec.startsWith("time:")) {
-                return source.offsets(partitions, Query.searchTime(spec.substring("time:".length()), source.nowMs()))
-                        .thenApply(found -> {
-                            Map<Integer, Long> offsets = new TreeMap<>(ends);
-                            found.forEach((partition, offset) -> {
-                                if (offset >= 0) {
-                                    offsets.put(partition, offset);
-                                }
-                            });
-                            return offsets;
-                        });
+                long nowMs = source.client().runtime().wallMs();
+                return source.offsetsAt(Query.searchTime(spec.substring("time:".length()), nowMs), ends);
             }
             if (!spec.matches("[0-9]{1,18}")) {
                 throw HttpError.invalid(

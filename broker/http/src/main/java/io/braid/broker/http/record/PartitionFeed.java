@@ -156,7 +156,7 @@ final class PartitionFeed implements EventFeed {
             if (query.filter().matches(partition, record, decoder)) {
                 chunk.addRecord(
                         Positions.text(positions) + epochs,
-                        RecordReading.stored(partition, record, query.maxValue(), decoder)
+                        StoredRecord.of(partition, record, query.maxValue(), decoder)
                                 .orPlaceholder());
             }
             if (!all && !(chunk.hasRoom() && decoder.hasTime())) {

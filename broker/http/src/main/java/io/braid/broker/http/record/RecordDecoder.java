@@ -1,21 +1,19 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Client;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
 import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.Encoded;
 import io.braid.broker.schema.SchemaDecoder;
 import io.braid.broker.schema.SchemaId;
-import io.braid.protocol.runtime.NodeRuntime;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.header.Header;
@@ -36,11 +34,9 @@ final class RecordDecoder {
     /** The time after which a scan yields its thread, because decoding costs far more than reading. */
     private static final long SCAN_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final NodeRuntime runtime;
+    private final Client client;
     private final Optional<SchemaDecoder> registry;
-    private final Executor threads;
     private final RecordDisplay display;
-    private final EventExecutor loop;
     /** Whether the request has an expression, which parses even the records without a schema. */
     private final boolean parsesAll;
 
@@ -48,11 +44,9 @@ final class RecordDecoder {
     private Optional<HiddenRecords> hidden = Optional.empty();
 
     private RecordDecoder(Call call, Optional<SchemaDecoder> registry) {
-        this.runtime = call.client().runtime();
+        this.client = call.client();
         this.registry = registry;
-        this.threads = call.client().executor();
         this.display = RecordDisplay.of(call.query());
-        this.loop = call.request().peer().loop();
         this.parsesAll = RecordFilter.expression(call.query()).isPresent();
     }
 
@@ -102,7 +96,7 @@ final class RecordDecoder {
     private CompletableFuture<Void> load(Set<SchemaId> missing) {
         return CompletableFuture.allOf(
                         missing.stream().map(registry.get()::load).toArray(CompletableFuture<?>[]::new))
-                .thenRunAsync(this::restartClock, threads);
+                .thenRunAsync(this::restartClock, client.executor());
     }
 
     /** Returns whether any of the records needs a schema or an expression, and therefore an HTTP thread. */
@@ -140,7 +134,7 @@ final class RecordDecoder {
 
     /** Starts a new period for {@link #hasTime}, after the caller has yielded its thread. */
     void restartClock() {
-        scanUntilNs = runtime.nowNs() + SCAN_NS;
+        scanUntilNs = client.runtime().nowNs() + SCAN_NS;
     }
 
     private static Set<SchemaId> missing(SchemaDecoder schemas, List<Fetched> all, Map<Integer, Long> from) {
@@ -168,17 +162,17 @@ final class RecordDecoder {
 
     /** Returns whether the scan of the current fetch may continue. The next fetch resumes where it stops. */
     boolean hasTime() {
-        return !(parsesAll || isActive()) || runtime.nowNs() - scanUntilNs < 0;
+        return !(parsesAll || isActive()) || client.runtime().nowNs() - scanUntilNs < 0;
     }
 
     boolean isOnLoop() {
-        return loop.inEventLoop();
+        return client.isOnLoop();
     }
 
     /** Runs a task that filters records, on an HTTP thread if it evaluates an expression. */
     void runFilter(Runnable task) {
         if (parsesAll && isOnLoop()) {
-            threads.execute(task);
+            client.executor().execute(task);
         } else {
             task.run();
         }

@@ -5,7 +5,6 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.SharedCapacity.Lease;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,6 @@ final class RecordEventStream {
     private static final long RETRY_MS = 300;
 
     private final Client client;
-    private final EventExecutor loop;
     private final Lease memory;
     private final EventFeed feed;
     private final EventStream stream;
@@ -37,7 +35,6 @@ final class RecordEventStream {
      */
     RecordEventStream(Call call, EventFeed feed, EventStream stream, Runnable check, boolean explainsEnd) {
         this.client = call.client();
-        this.loop = call.request().peer().loop();
         this.memory = call.memory();
         this.feed = feed;
         this.stream = stream;
@@ -51,8 +48,8 @@ final class RecordEventStream {
     }
 
     private void onResult(EventChunk chunk, Throwable failure) {
-        if (!loop.inEventLoop()) {
-            loop.execute(() -> onResult(chunk, failure));
+        if (!client.isOnLoop()) {
+            client.eventLoop().execute(() -> onResult(chunk, failure));
             return;
         }
         if (stream.closed()) {
@@ -125,6 +122,6 @@ final class RecordEventStream {
     }
 
     private void retryAfter(long ms) {
-        var unused = loop.schedule(this::next, ms, TimeUnit.MILLISECONDS);
+        var unused = client.eventLoop().schedule(this::next, ms, TimeUnit.MILLISECONDS);
     }
 }

@@ -12,30 +12,14 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Selects records by key, by a substring of the value, by a header and by an expression. A key or value matches by its bytes or by its decoded JSON. Used by one thread at a time. */
-final class RecordFilter {
+record RecordFilter(
+        Optional<byte[]> key,
+        boolean keyIsPrefix,
+        Optional<ByteSearch> value,
+        Optional<String> headerName,
+        Optional<ByteSearch> headerValue,
+        Optional<FieldFilter> where) {
     static final String WHERE = "where";
-
-    private final Optional<byte[]> key;
-    private final boolean keyIsPrefix;
-    private final Optional<ByteSearch> value;
-    private final Optional<String> headerName;
-    private final Optional<ByteSearch> headerValue;
-    private final Optional<FieldFilter> where;
-
-    private RecordFilter(
-            Optional<byte[]> key,
-            boolean keyIsPrefix,
-            Optional<ByteSearch> value,
-            Optional<String> headerName,
-            Optional<ByteSearch> headerValue,
-            Optional<FieldFilter> where) {
-        this.key = key;
-        this.keyIsPrefix = keyIsPrefix;
-        this.value = value;
-        this.headerName = headerName;
-        this.headerValue = headerValue;
-        this.where = where;
-    }
 
     /** Reads the query parameters {@code key}, {@code value}, {@code header} and {@code where}. */
     static RecordFilter of(Query query) {

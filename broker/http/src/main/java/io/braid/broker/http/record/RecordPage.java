@@ -27,13 +27,15 @@ final class RecordPage {
         return !onlyLast && (records.size() >= query.limit() || bytes > HttpLimits.MAX_PAGE_BYTES);
     }
 
-    void add(StoredRecord record) {
+    /** Returns whether the page has room for another record. */
+    boolean add(StoredRecord record) {
         records.add(record);
         matchedRecords++;
         bytes += record.heldBytes();
         while (onlyLast && (records.size() > query.limit() || bytes > HttpLimits.MAX_PAGE_BYTES)) {
             bytes -= records.remove().heldBytes();
         }
+        return !isFull();
     }
 
     Response toResponse(Map<Integer, Long> next, String cursor, Coverage coverage) {

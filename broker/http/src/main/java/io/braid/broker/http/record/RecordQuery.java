@@ -132,35 +132,22 @@ record RecordQuery(
      * @param wholeValues whether values are truncated only on request
      */
     static RecordQuery of(Call call, Cluster cluster, TopicImage topic, Optional<String> last, boolean wholeValues) {
-        Query query = call.query();
         TopicTag tag = TopicTag.of(topic, cluster.image());
-        RecordQuery parsed = of(
-                query,
-                topic.name(),
-                selection(query, topic),
-                tag,
-                last,
-                call.client().runtime().wallMs(),
-                wholeValues);
-        Map<Integer, Long> epochs = tag.epochsIn(last.orElseGet(() -> query.text("from", "")));
+        RecordQuery parsed = parse(call, selection(call.query(), topic), tag, last, wholeValues);
+        Map<Integer, Long> epochs =
+                tag.epochsIn(last.orElseGet(() -> call.query().text("from", "")));
         return parsed.with(parsed.selection, parsed.start, new CursorEpochs(call.client(), cluster, topic, epochs));
     }
 
     /** Rejects the parameters that are invalid for any topic, except for the partitions. */
-    static void checkWithoutTopic(Query query, String topic, Optional<String> last, long nowMs) {
-        var unusedDisplay = RecordDisplay.of(query);
-        var unusedQuery =
-                of(query, topic, RangeSet.range(0, 1), new TopicTag("", Optional.empty(), false), last, nowMs, true);
+    static void checkWithoutTopic(Call call, Optional<String> last) {
+        var unusedDisplay = RecordDisplay.of(call.query());
+        var unusedQuery = parse(call, RangeSet.range(0, 1), new TopicTag("", Optional.empty(), false), last, true);
     }
 
-    private static RecordQuery of(
-            Query query,
-            String topic,
-            RangeSet partitions,
-            TopicTag tag,
-            Optional<String> last,
-            long nowMs,
-            boolean wholeValues) {
+    private static RecordQuery parse(
+            Call call, RangeSet partitions, TopicTag tag, Optional<String> last, boolean wholeValues) {
+        Query query = call.query();
         String from = last.orElseGet(() -> query.text("from", "earliest"));
         Start start;
         if (tag.isStale(from)) {
@@ -172,7 +159,7 @@ record RecordQuery(
         } else if (last.isPresent()) {
             start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)), ScanCursor.START);
         } else {
-            start = start(TopicTag.strip(from), partitions, topic, nowMs);
+            start = start(call, TopicTag.strip(from), partitions);
         }
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
         return new RecordQuery(
@@ -270,7 +257,7 @@ record RecordQuery(
         return partitions;
     }
 
-    private static Start start(String from, RangeSet partitions, String topic, long nowMs) {
+    private static Start start(Call call, String from, RangeSet partitions) {
         if (from.equals("earliest")) {
             return Start.at(StartKind.EARLIEST, 0);
         }
@@ -278,6 +265,7 @@ record RecordQuery(
             return Start.at(StartKind.LATEST, 0);
         }
         if (from.startsWith("time:")) {
+            long nowMs = call.client().runtime().wallMs();
             return Start.at(StartKind.TIME, Query.searchTime(from.substring("time:".length()), nowMs));
         }
         if (from.matches("last:[0-9]{1,4}")) {
@@ -288,8 +276,8 @@ record RecordQuery(
         }
         if (from.matches("[0-9]{1,18}")) {
             if (partitions.size() > 1) {
-                throw HttpError.invalid("from=" + from + " is an offset in a single partition, but topic " + topic
-                        + " has several; select one with partition=");
+                throw HttpError.invalid("from=" + from + " is an offset in a single partition, but topic "
+                        + call.path("topic") + " has several; select one with partition=");
             }
             return Start.at(StartKind.OFFSET, Long.parseLong(from));
         }

@@ -3,12 +3,9 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.http.record.StoredRecord.Bytes;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.limit.ConcurrencyLimiter;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -86,21 +80,9 @@ final class RecordReading {
         Map<Integer, Long> from = new TreeMap<>();
         query.partitions()
                 .forEach(partition -> from.put(partition, start.positions().getOrDefault(partition, start.number())));
-        Executor loop = task -> {
-            if (isOnLoop()) {
-                task.run();
-            } else {
-                source.eventLoop().execute(task);
-            }
-        };
-        CompletableFuture<CompletableFuture<Response>> started =
-                firstFetches.submit(call.holder(), () -> CompletableFuture.completedFuture(from)
-                        .thenComposeAsync(
-                                offsets -> source.fetchOnLoop(
-                                        offsets,
-                                        Math.min(query.maxBytes(), FIRST_BYTES),
-                                        all -> onFirstFetch(offsets, all)),
-                                loop));
+        int maxBytes = Math.min(query.maxBytes(), FIRST_BYTES);
+        CompletableFuture<CompletableFuture<Response>> started = firstFetches.submit(call.holder(), () -> call.client()
+                .onLoop(() -> source.fetchOnLoop(from, maxBytes, all -> onFirstFetch(from, all))));
         return started.thenCompose(response -> response);
     }
 
@@ -122,7 +104,7 @@ final class RecordReading {
         if (found.isEmpty()) {
             return CompletableFuture.completedFuture(toResponse());
         }
-        if (!isOnLoop() || found.stream().anyMatch(decoder::decodesAny)) {
+        if (!call.client().isOnLoop() || found.stream().anyMatch(decoder::decodesAny)) {
             return holding(
                     found.stream().mapToLong(one -> one.batches().capacity()).sum(),
                     () -> decoder.prepare(found, from, RecordDecoder.UNCHARGED)
@@ -132,7 +114,7 @@ final class RecordReading {
         decoder.restartClock();
         buffer(found);
         long bytes = merge.heldBytes();
-        return fillPage() ? CompletableFuture.completedFuture(toResponse()) : holding(bytes, this::step);
+        return fillPage(false) ? CompletableFuture.completedFuture(toResponse()) : holding(bytes, this::step);
     }
 
     /** Continues in a turn. If the budget has no room for the records meanwhile, the read starts over in that turn. */
@@ -156,14 +138,10 @@ final class RecordReading {
 
     private CompletableFuture<Response> inTurn(Supplier<CompletableFuture<Response>> work) {
         return readings.submit(call.holder(), () -> {
-            startNs = source.runtime().nowNs();
+            startNs = call.client().runtime().nowNs();
             return CompletableFuture.completedFuture(work)
                     .thenComposeAsync(Supplier::get, call.client().executor());
         });
-    }
-
-    private boolean isOnLoop() {
-        return call.request().peer().loop().inEventLoop();
     }
 
     /** The offsets between which a read finds records, and whether it starts at the first record of all partitions. */
@@ -186,11 +164,7 @@ final class RecordReading {
     private static CompletableFuture<Map<Integer, Long>> positions(
             RecordSource source, RecordQuery.Start start, Map<Integer, Long> starts, Map<Integer, Long> ends) {
         if (start.kind() == RecordQuery.StartKind.TIME) {
-            return source.offsets(ends.keySet(), start.number()).thenApply(found -> {
-                Map<Integer, Long> from = new TreeMap<>();
-                found.forEach((partition, offset) -> from.put(partition, offset < 0 ? ends.get(partition) : offset));
-                return from;
-            });
+            return source.offsetsAt(start.number(), ends);
         }
         if (start.kind() == RecordQuery.StartKind.LAST && source.topic().isView()) {
             return source.viewTails(ends, start.number()).thenApply(from -> {
@@ -223,9 +197,13 @@ final class RecordReading {
         });
     }
 
-    /** Moves buffered records to the page. Returns false if it needs another fetch. */
-    private boolean fillPage() {
-        while (!page.isFull() && !merge.wantsMore()) {
+    /**
+     * Moves buffered records to the page. Returns false if it needs another fetch.
+     *
+     * @param last whether no fetch follows, so that a partition without buffered records must not hold back the others
+     */
+    private boolean fillPage(boolean last) {
+        while (!page.isFull() && (last || !merge.wantsMore())) {
             Optional<StoredRecord> next = merge.poll();
             if (next.isEmpty()) {
                 return true;
@@ -237,20 +215,14 @@ final class RecordReading {
 
     private CompletableFuture<Response> step() {
         long left = query.maxBytes() - scannedBytes;
-        if (fillPage()) {
+        if (fillPage(false)) {
             return CompletableFuture.completedFuture(toResponse());
         }
         if (left <= 0
                 || overQuota
                 || merge.heldBytes() > MAX_HELD_BYTES
-                || source.runtime().nowNs() - startNs > MAX_NS) {
-            while (!page.isFull()) {
-                Optional<StoredRecord> rest = merge.poll();
-                if (rest.isEmpty()) {
-                    break;
-                }
-                page.add(rest.get());
-            }
+                || call.client().runtime().nowNs() - startNs > MAX_NS) {
+            fillPage(true);
             return CompletableFuture.completedFuture(toResponse());
         }
         int bytes = (int) Math.min(left, nextBytes);
@@ -264,43 +236,27 @@ final class RecordReading {
 
     /** Ends the page early on a quota violation, so that the client gets the records already charged to its quota. */
     private Void endIfOverQuota(Throwable failure) {
-        overQuota = scannedBytes > 0
-                && failure.getCause() instanceof HttpError rejection
-                && rejection.code().equals(Errors.THROTTLING_QUOTA_EXCEEDED.name());
-        if (!overQuota) {
-            throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
+        if (scannedBytes == 0) {
+            throw HttpError.unwrap(failure);
         }
+        KeySource.requireOverQuota(failure);
+        overQuota = true;
         return null;
     }
 
     private void buffer(Collection<Fetched> all) {
         long before = scannedBytes;
         for (Fetched fetched : all) {
-            if (fetched.error() != Errors.NONE) {
-                throw HttpError.of(
-                        fetched.error(),
-                        "cannot read partition " + fetched.partition() + " of "
-                                + source.topic().name() + ": " + fetched.error().message());
-            }
+            RecordSource.check(source.topic(), fetched.partition(), fetched.error());
             scannedBytes += fetched.sizeBytes();
             long from = merge.wanted().getOrDefault(fetched.partition(), Long.MAX_VALUE);
-            merge.markScanned(
-                    fetched.partition(),
-                    RecordScan.forEach(
-                            fetched,
-                            from,
-                            record -> {
-                                scannedRecords++;
-                                if (query.filter().matches(fetched.partition(), record, decoder)) {
-                                    merge.add(stored(fetched.partition(), record, query.maxValue(), decoder)
-                                            .orPlaceholder());
-                                }
-                                return merge.waiting(fetched.partition()) < query.limit()
-                                        && merge.heldBytes() <= MAX_HELD_BYTES
-                                        && decoder.hasTime();
-                            },
-                            (offset, timestampMs, size) ->
-                                    merge.add(StoredRecord.large(fetched.partition(), offset, timestampMs, size))));
+            int partition = fetched.partition();
+            long next = RecordScan.forEach(
+                    fetched,
+                    from,
+                    record -> buffer(partition, record),
+                    (offset, timestampMs, size) -> merge.add(StoredRecord.large(partition, offset, timestampMs, size)));
+            merge.markScanned(partition, next);
         }
         // The leader returned nothing below the end offset; a leader election may be in progress.
         if (scannedBytes == before) {
@@ -308,26 +264,14 @@ final class RecordReading {
         }
     }
 
-    /** Copies and decodes a record, and then truncates its key, value and header values to {@code maxValue} bytes. */
-    static StoredRecord stored(int partition, Record record, int maxValue, RecordDecoder decoder) {
-        List<StoredRecord.Header> headers = new ArrayList<>();
-        for (Header header : record.headers()) {
-            headers.add(new StoredRecord.Header(
-                    header.key(),
-                    header.value() == null ? Optional.empty() : Bytes.of(ByteBuffer.wrap(header.value()), maxValue)));
+    /** Returns whether there is room and time for the partition's next record. */
+    private boolean buffer(int partition, Record record) {
+        scannedRecords++;
+        if (query.filter().matches(partition, record, decoder)) {
+            merge.add(StoredRecord.of(partition, record, query.maxValue(), decoder)
+                    .orPlaceholder());
         }
-        return new StoredRecord(
-                partition,
-                record.offset(),
-                record.timestamp(),
-                Bytes.of(record.key(), maxValue),
-                Bytes.of(record.value(), maxValue),
-                headers,
-                record.sizeInBytes(),
-                decoder.key(record).map(key -> key.truncate(maxValue)),
-                decoder.value(record).map(value -> value.truncate(maxValue)),
-                decoder.display().key(record.key()).flatMap(key -> Bytes.of(key, maxValue)),
-                decoder.display().payload(record.value()).flatMap(value -> Bytes.of(value, maxValue)));
+        return merge.waiting(partition) < query.limit() && merge.heldBytes() <= MAX_HELD_BYTES && decoder.hasTime();
     }
 
     private Response toResponse() {

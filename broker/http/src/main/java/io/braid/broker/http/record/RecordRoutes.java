@@ -157,7 +157,7 @@ public final class RecordRoutes {
                 offset,
                 record -> {
                     if (record.offset() == offset) {
-                        found.add(RecordReading.stored(fetched.partition(), record, Fetched.MAX_BYTES, decoder));
+                        found.add(StoredRecord.of(fetched.partition(), record, Fetched.MAX_BYTES, decoder));
                     }
                     return false;
                 },

@@ -7,7 +7,6 @@ import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
-import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,8 +14,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,7 +29,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.protocol.Errors;
 
 /** Queries the leaders of a topic's partitions as a {@code read_committed} consumer. Thread-safe. */
-public final class RecordSource {
+public record RecordSource(Client client, TopicImage topic) {
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
 
@@ -48,27 +45,6 @@ public final class RecordSource {
 
     static final int MAX_QUOTA_WAIT_MS = 5_000;
 
-    private final Client client;
-    private final TopicImage topic;
-
-    public RecordSource(Client client, TopicImage topic) {
-        this.client = client;
-        this.topic = topic;
-    }
-
-    /** Returns and resets the throttle time that must pass before the next request. */
-    int takeThrottleMs() {
-        return client.takeThrottleMs();
-    }
-
-    long nowMs() {
-        return client.runtime().wallMs();
-    }
-
-    TopicImage topic() {
-        return topic;
-    }
-
     /**
      * Looks up an offset in each partition. The offset is -1 if no record matches.
      *
@@ -79,6 +55,23 @@ public final class RecordSource {
                 partitions,
                 partition -> partition.setTimestamp(timestamp),
                 response -> OptionalLong.of(response.offset()));
+    }
+
+    /** Returns the offset of the first record at or after a time in each partition, or its end if there is none. */
+    CompletableFuture<Map<Integer, Long>> offsetsAt(long timeMs, Map<Integer, Long> ends) {
+        return offsets(ends.keySet(), timeMs).thenApply(found -> {
+            found.values().removeIf(offset -> offset < 0);
+            ends.forEach(found::putIfAbsent);
+            return found;
+        });
+    }
+
+    /** Throws the error of a partition, if it has one. */
+    static void check(TopicImage topic, int partition, Errors error) {
+        if (error != Errors.NONE) {
+            throw HttpError.of(
+                    error, "cannot read partition " + partition + " of " + topic.name() + ": " + error.message());
+        }
     }
 
     /** Clamps positions to the available range, in place, after retention or truncation has removed records. */
@@ -130,10 +123,7 @@ public final class RecordSource {
                 .thenApply(found -> {
                     Map<Integer, Long> offsets = new TreeMap<>();
                     found.values().forEach(partition -> {
-                        HttpError.check(
-                                partition.errorCode(),
-                                "cannot read partition " + partition.partitionIndex() + " of " + topic.name() + ": "
-                                        + Errors.forCode(partition.errorCode()).message());
+                        check(topic, partition.partitionIndex(), Errors.forCode(partition.errorCode()));
                         result.apply(partition).ifPresent(value -> offsets.put(partition.partitionIndex(), value));
                     });
                     return offsets;
@@ -162,31 +152,27 @@ public final class RecordSource {
             Supplier<CompletableFuture<T>> request, Predicate<T> isTransient, long pauseMs) {
         return request.get()
                 .thenCompose(response -> pauseMs <= LAST_PAUSE_MS && isTransient.test(response)
-                        ? CompletableFuture.runAsync(() -> {}, after(pauseMs))
-                                .thenCompose(waited -> repeat(request, isTransient, 2 * pauseMs))
+                        ? client.pause(pauseMs).thenCompose(waited -> repeat(request, isTransient, 2 * pauseMs))
                         : CompletableFuture.completedFuture(response));
     }
 
     private CompletableFuture<List<Fetched>> fetchWithinQuota(
             Map<Integer, Long> positions, int maxBytes, int waitedMs) {
         return fetchOnce(positions, maxBytes, 0).thenCompose(fetched -> {
-            int pauseMs = isWithheld(fetched, positions) ? takeThrottleMs() : 0;
+            int pauseMs = isWithheld(fetched, positions) ? client.takeThrottleMs() : 0;
             if (pauseMs == 0) {
                 return CompletableFuture.completedFuture(fetched);
             }
             if (waitedMs + pauseMs > MAX_QUOTA_WAIT_MS) {
                 throw overQuota();
             }
-            return CompletableFuture.runAsync(() -> {}, after(pauseMs))
+            return client.pause(pauseMs)
                     .thenCompose(waited -> fetchWithinQuota(positions, maxBytes, waitedMs + pauseMs));
         });
     }
 
     static HttpError overQuota() {
-        return HttpError.of(
-                        Errors.THROTTLING_QUOTA_EXCEEDED,
-                        "you have exceeded your consumer_byte_rate quota; retry later")
-                .with("retry-after", "1");
+        return HttpError.overQuota("you have exceeded your consumer_byte_rate quota; retry later", 1);
     }
 
     /** Returns whether the response has neither records nor errors, although a partition has records to read. */
@@ -249,18 +235,5 @@ public final class RecordSource {
                                         Map.of(partition, Math.max(offset, starts.get(partition))), PEEK_BYTES, 0))
                         : CompletableFuture.completedFuture(fetched))
                 .thenApply(fetched -> fetched.get(0));
-    }
-
-    Executor eventLoop() {
-        return client.eventLoop();
-    }
-
-    NodeRuntime runtime() {
-        return client.runtime();
-    }
-
-    /** Returns an executor that runs each task after a pause. */
-    Executor after(long ms) {
-        return runtime().delayed(ms, TimeUnit.MILLISECONDS, client.executor());
     }
 }

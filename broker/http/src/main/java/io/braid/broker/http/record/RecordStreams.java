@@ -63,8 +63,7 @@ record RecordStreams(
             throw Cluster.missing(name);
         }
         cluster.authorize(call, AclOperation.READ, name);
-        RecordQuery.checkWithoutTopic(
-                call.query(), name, last, call.client().runtime().wallMs());
+        RecordQuery.checkWithoutTopic(call, last);
         return CompletableFuture.completedFuture(Response.events(stream -> awaitTopic(call, stream, last)));
     }
 
@@ -76,21 +75,18 @@ record RecordStreams(
         var unusedId = stream.send((RETRY + (atEnd ? "id: " + BEGINNING + "\n" : "")).getBytes(StandardCharsets.UTF_8));
         var unusedWarning = stream.send(
                 EventChunk.withoutId("warnings", out -> ScanWarning.write(out, Set.of(ScanWarning.TOPIC_MISSING))));
-        Future<?> heartbeats = call.request()
-                .peer()
-                .loop()
-                .scheduleWithFixedDelay(
-                        () -> {
-                            try {
-                                cluster.authorize(call, AclOperation.READ, call.path("topic"));
-                                var unused = stream.send(EventChunk.HEARTBEAT.getBytes(StandardCharsets.UTF_8));
-                            } catch (HttpError e) {
-                                created.completeExceptionally(e);
-                            }
-                        },
-                        EventFeed.HEARTBEAT_MS,
-                        EventFeed.HEARTBEAT_MS,
-                        TimeUnit.MILLISECONDS);
+        Runnable heartbeat = () -> {
+            try {
+                cluster.authorize(call, AclOperation.READ, call.path("topic"));
+                var unused = stream.send(EventChunk.HEARTBEAT.getBytes(StandardCharsets.UTF_8));
+            } catch (HttpError e) {
+                created.completeExceptionally(e);
+            }
+        };
+        int intervalMs = EventFeed.HEARTBEAT_MS;
+        Future<?> heartbeats = call.client()
+                .eventLoop()
+                .scheduleWithFixedDelay(heartbeat, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
         stream.onClose(() -> created.cancel(false));
         var unused = created.thenComposeAsync(
                         topic -> follow(call, topic, atEnd ? Optional.of(BEGINNING) : last),
@@ -195,11 +191,7 @@ record RecordStreams(
                 read.decoder(),
                 format(call.query(), read.query()),
                 from -> reader.subscribe(
-                        call.caller(),
-                        call.request().peer().loop(),
-                        read.source().topic(),
-                        from,
-                        key),
+                        call.caller(), call.client().eventLoop(), read.source().topic(), from, key),
                 start,
                 warnings);
     }

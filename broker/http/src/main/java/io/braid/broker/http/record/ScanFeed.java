@@ -33,10 +33,7 @@ final class ScanFeed implements EventFeed {
     }
 
     private void restartAt(ScanCursor cursor) {
-        progress = new ScanProgress(source.topic(), source.shards(), source.selected(), cursor);
-        if (query.start().repeatsInScan()) {
-            progress.warn(ScanWarning.RECORDS_REPEATED);
-        }
+        progress = new ScanProgress(source, query, decoder, cursor);
         fetcher = new ScanFetcher(source, progress, decoder);
     }
 
@@ -52,7 +49,8 @@ final class ScanFeed implements EventFeed {
         CompletableFuture<?> ready = progress.oldest().isPresent()
                 ? CompletableFuture.completedFuture(null)
                 : fetcher.fetch(lane -> true, laneBytes, MAX_WAIT_MS, charge);
-        return ready.thenApplyAsync(fetched -> encode(before, charge), source.executor())
+        return ready.thenApplyAsync(
+                        fetched -> encode(before, charge), source.client().executor())
                 .whenComplete((chunk, failure) -> {
                     if (failure != null) {
                         restartAt(before);
@@ -66,7 +64,7 @@ final class ScanFeed implements EventFeed {
         for (Optional<Lane> lane = progress.oldest();
                 lane.isPresent() && chunk.hasRoom() && decoder.hasTime();
                 lane = progress.oldest()) {
-            progress.read(lane.get(), query, decoder, record -> {
+            progress.read(lane.get(), record -> {
                 chunk.addRecord(progress.cursor().text(query.epochs()), record);
                 return chunk.hasRoom();
             });

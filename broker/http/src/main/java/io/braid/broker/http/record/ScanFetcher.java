@@ -62,7 +62,7 @@ final class ScanFetcher {
      * @param beforeWaiting see {@link RecordDecoder#prepare}
      */
     CompletableFuture<?> fetch(Predicate<Lane> wanted, int laneBytes, int maxWaitMs, LongConsumer beforeWaiting) {
-        long nowNs = source.runtime().nowNs();
+        long nowNs = source.client().runtime().nowNs();
         retryAtNs.values().removeIf(atNs -> atNs - nowNs <= 0);
         Set<Lane> busy = new HashSet<>(retryAtNs.keySet());
         inFlight.values().forEach(request -> busy.addAll(request.lanes()));
@@ -82,10 +82,11 @@ final class ScanFetcher {
         List<CompletableFuture<?>> events = new ArrayList<>();
         inFlight.values().forEach(request -> events.add(request.update()));
         if (events.isEmpty() || !retryAtNs.isEmpty()) {
-            events.add(source.after(ScanSource.RETRY_MS));
+            events.add(source.client().pause(ScanSource.RETRY_MS));
         }
         return CompletableFuture.anyOf(events.toArray(CompletableFuture<?>[]::new))
-                .handleAsync((first, failure) -> applyResponses(), source.executor())
+                .handleAsync(
+                        (first, failure) -> applyResponses(), source.client().executor())
                 .thenCompose(received -> decoder.prepare(
                         received,
                         received.stream().collect(Collectors.toMap(Fetched::partition, batch -> 0L, Math::min)),
@@ -167,8 +168,8 @@ final class ScanFetcher {
             for (Lane lane : request.lanes()) {
                 lane.buffered().forEach(received::add);
                 lane.obstacle()
-                        .ifPresent(
-                                reason -> retryAtNs.put(lane, source.runtime().nowNs() + RETRY_NS));
+                        .ifPresent(reason ->
+                                retryAtNs.put(lane, source.client().runtime().nowNs() + RETRY_NS));
             }
         }
         return received;

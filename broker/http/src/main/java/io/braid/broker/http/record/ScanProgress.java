@@ -22,6 +22,8 @@ final class ScanProgress {
     private static final int RECENT_PARTITIONS = 2048;
 
     private final TopicImage topic;
+    private final RecordQuery query;
+    private final RecordDecoder decoder;
     private final long fromMs;
     private final Map<Integer, ShardLane> shards = new TreeMap<>();
     private final Map<Integer, PartitionLane> moved = new TreeMap<>();
@@ -31,13 +33,16 @@ final class ScanProgress {
     private final long[] recentOffsets = new long[RECENT_PARTITIONS];
     private long scannedRecords;
 
-    ScanProgress(TopicImage topic, List<Integer> shardIds, RangeSet selection, ScanCursor cursor) {
-        this.topic = topic;
+    ScanProgress(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor cursor) {
+        this.topic = source.topic();
+        this.query = query;
+        this.decoder = decoder;
         this.fromMs = cursor.fromMs();
-        for (int shard : shardIds) {
+        for (int shard : source.shards()) {
             shards.put(shard, new ShardLane(ScanCursor.Shard.at(ShardPosition.start(shard))));
         }
         cursor.shards().forEach(shard -> shards.replace(shard.position().shard(), new ShardLane(shard)));
+        RangeSet selection = source.selected();
         cursor.moved().forEach((partition, offset) -> {
             if (selection.contains(partition)) {
                 moved.put(partition, new PartitionLane(offset));
@@ -45,6 +50,9 @@ final class ScanProgress {
         });
         lanes.addAll(shards.values());
         lanes.addAll(moved.values());
+        if (query.start().repeatsInScan()) {
+            warn(ScanWarning.RECORDS_REPEATED);
+        }
     }
 
     Collection<ShardLane> shards() {
@@ -92,7 +100,7 @@ final class ScanProgress {
      *
      * @param sink receives each match when the cursor has just passed it, and returns whether it accepts more
      */
-    void read(Lane lane, RecordQuery query, RecordDecoder decoder, Predicate<StoredRecord> sink) {
+    void read(Lane lane, Predicate<StoredRecord> sink) {
         Lane.Batch batch = lane.first();
         int partition = batch.partition();
         if (isTooOld(batch.timestampMs()) || (lane instanceof ShardLane && moved.containsKey(partition))) {
@@ -108,7 +116,7 @@ final class ScanProgress {
                     advance(lane, record.offset() + 1);
                     boolean more = isTooOld(record.timestamp())
                             || !query.filter().matches(partition, record, decoder)
-                            || sink.test(RecordReading.stored(partition, record, query.maxValue(), decoder)
+                            || sink.test(StoredRecord.of(partition, record, query.maxValue(), decoder)
                                     .orPlaceholder());
                     skipRest[0] = more && decoder.hasTime() && record.offset() + 1 < batch.end();
                     return skipRest[0];

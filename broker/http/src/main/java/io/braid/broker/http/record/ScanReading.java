@@ -21,14 +21,11 @@ final class ScanReading {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
-        this.startNs = source.runtime().nowNs();
-        this.progress = new ScanProgress(source.topic(), source.shards(), source.selected(), from);
+        this.startNs = source.client().runtime().nowNs();
+        this.progress = new ScanProgress(source, query, decoder, from);
         this.fetcher = new ScanFetcher(source, progress, decoder);
         this.page = new RecordPage(query);
         this.start = progress.cursor();
-        if (query.start().repeatsInScan()) {
-            progress.warn(ScanWarning.RECORDS_REPEATED);
-        }
     }
 
     static CompletableFuture<Response> read(ScanSource source, RecordQuery query, RecordDecoder decoder) {
@@ -45,12 +42,9 @@ final class ScanReading {
             if (lane.isEmpty()) {
                 return mayFetch && progress.lanes().anyMatch(ScanReading::isWanted) ? fetch() : respond();
             }
-            progress.read(lane.get(), query, decoder, record -> {
-                page.add(record);
-                return !page.isFull();
-            });
+            progress.read(lane.get(), page::add);
             if (!decoder.hasTime()) {
-                return isLate() ? respond() : source.after(0).thenCompose(yielded -> step());
+                return isLate() ? respond() : source.client().pause(0).thenCompose(yielded -> step());
             }
             mustFetch = mayFetch && lane.get().isEmpty() && mustFetch();
         }
@@ -69,7 +63,7 @@ final class ScanReading {
     }
 
     private boolean isLate() {
-        return source.runtime().nowNs() - startNs > RecordReading.MAX_NS;
+        return source.client().runtime().nowNs() - startNs > RecordReading.MAX_NS;
     }
 
     /** Returns whether the oldest batch may not have arrived yet, and there is room for it. */
@@ -85,7 +79,7 @@ final class ScanReading {
     }
 
     private CompletableFuture<Response> fetch() {
-        int pauseMs = source.partitions().takeThrottleMs();
+        int pauseMs = source.client().takeThrottleMs();
         throttledMs += pauseMs;
         if (throttledMs > RecordSource.MAX_QUOTA_WAIT_MS) {
             return hasProgress() ? step() : CompletableFuture.failedFuture(RecordSource.overQuota());
@@ -94,7 +88,8 @@ final class ScanReading {
         long bytes =
                 Math.min(query.maxBytes(), Math.min(RecordReading.LARGEST_BYTES, RecordReading.FIRST_BYTES + received));
         int laneBytes = (int) Math.max(1, bytes / progress.lanes().count());
-        return source.after(pauseMs)
+        return source.client()
+                .pause(pauseMs)
                 .thenCompose(waited -> fetcher.fetch(ScanReading::isWanted, laneBytes, 0, RecordDecoder.UNCHARGED))
                 .thenCompose(fetched -> step());
     }

@@ -8,7 +8,6 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.LocateOffsetsRequest;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.PartitionOffset;
@@ -21,10 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -83,18 +79,8 @@ final class ScanSource {
         return partitions.topic();
     }
 
-    NodeRuntime runtime() {
-        return client.runtime();
-    }
-
-    Executor executor() {
-        return client.executor();
-    }
-
-    /** Returns a future that completes on an HTTP thread after a delay. */
-    CompletableFuture<Void> after(long ms) {
-        return CompletableFuture.runAsync(
-                () -> {}, ms == 0 ? executor() : client.runtime().delayed(ms, TimeUnit.MILLISECONDS, executor()));
+    Client client() {
+        return client;
     }
 
     /** Groups items by the leader of their shard, which may be {@link ShardImage#NO_LEADER}. */
@@ -133,7 +119,7 @@ final class ScanSource {
 
     private <R extends ApiMessage> CompletableFuture<R> send(int leader, ApiMessage request, Class<R> type) {
         return confirmSupport(leader)
-                .thenCompose(ready -> client.requestFromBroker(leader, request, ScanApis.VERSION, type));
+                .thenCompose(ready -> client.broker(leader).request(request, ScanApis.VERSION, type));
     }
 
     /** An older broker would respond to a scan by closing the connection that all forwarded requests share. */
@@ -145,7 +131,8 @@ final class ScanSource {
         if (leader == cluster.nodeId() || epoch.get().equals(confirmed.get(leader))) {
             return CompletableFuture.completedFuture(null);
         }
-        return client.requestFromBroker(leader, new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)
+        return client.broker(leader)
+                .request(new ApiVersionsRequestData(), 0, ApiVersionsResponseData.class)
                 .thenAccept(versions -> {
                     check(Errors.forCode(versions.errorCode()));
                     if (versions.apiKeys().find(ScanApis.SCAN_FETCH) == null) {
@@ -177,7 +164,6 @@ final class ScanSource {
     }
 
     static boolean isRetriable(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof HttpError error && error.isRetriable();
+        return Errors.maybeUnwrapException(failure) instanceof HttpError error && error.isRetriable();
     }
 }

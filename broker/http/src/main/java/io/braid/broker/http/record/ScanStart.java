@@ -68,7 +68,9 @@ final class ScanStart {
                 .thenCompose(found -> start.rewind())
                 .thenCompose(rewound -> start.toCursor())
                 .exceptionallyCompose(failure -> attempts > 1 && ScanSource.isRetriable(failure)
-                        ? source.after(ScanSource.RETRY_MS).thenCompose(waited -> attempt(source, query, attempts - 1))
+                        ? source.client()
+                                .pause(ScanSource.RETRY_MS)
+                                .thenCompose(waited -> attempt(source, query, attempts - 1))
                         : CompletableFuture.failedFuture(failure));
     }
 

@@ -3,8 +3,10 @@ package io.braid.broker.http.record;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.schema.Decoded;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.record.internal.Record;
 
 /**
  * A record as it appears in a response. Immutable.
@@ -28,33 +30,42 @@ record StoredRecord(
         Optional<Bytes> displayKey,
         Optional<Bytes> displayValue) {
 
-    /** Creates a record that is not decoded. */
-    StoredRecord(
-            int partition,
-            long offset,
-            long timestampMs,
-            Optional<Bytes> key,
-            Optional<Bytes> value,
-            List<Header> headers,
-            int sizeBytes) {
-        this(
+    /** Copies and decodes a record, and then truncates its key, value and header values to {@code maxValue} bytes. */
+    static StoredRecord of(int partition, Record record, int maxValue, RecordDecoder decoder) {
+        List<Header> headers = new ArrayList<>();
+        for (var header : record.headers()) {
+            ByteBuffer value = header.value() == null ? null : ByteBuffer.wrap(header.value());
+            headers.add(new Header(header.key(), Bytes.of(value, maxValue)));
+        }
+        return new StoredRecord(
                 partition,
-                offset,
-                timestampMs,
-                key,
-                value,
+                record.offset(),
+                record.timestamp(),
+                Bytes.of(record.key(), maxValue),
+                Bytes.of(record.value(), maxValue),
                 headers,
-                sizeBytes,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
+                record.sizeInBytes(),
+                decoder.key(record).map(key -> key.truncate(maxValue)),
+                decoder.value(record).map(value -> value.truncate(maxValue)),
+                decoder.display().key(record.key()).flatMap(key -> Bytes.of(key, maxValue)),
+                decoder.display().payload(record.value()).flatMap(value -> Bytes.of(value, maxValue)));
     }
 
     /** Creates a placeholder for records that are too large to return. */
     static StoredRecord large(int partition, long offset, long timestampMs, int sizeBytes) {
         Optional<Bytes> nothing = Optional.of(new Bytes(ByteBuffer.allocate(0), true));
-        return new StoredRecord(partition, offset, timestampMs, Optional.empty(), nothing, List.of(), sizeBytes);
+        return new StoredRecord(
+                partition,
+                offset,
+                timestampMs,
+                Optional.empty(),
+                nothing,
+                List.of(),
+                sizeBytes,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     record Header(String name, Optional<Bytes> value) {}

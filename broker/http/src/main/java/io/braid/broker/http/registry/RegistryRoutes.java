@@ -13,19 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The table of the schema registry's routes. Thread-safe. */
-public final class RegistryRoutes {
+public record RegistryRoutes(Cluster cluster, Registry registry) {
     private static final String SUBJECT = "/subjects/{subject}";
     private static final String VERSIONS = SUBJECT + "/versions";
     private static final String VERSION = VERSIONS + "/{version}";
     private static final String ID = "/schemas/ids/{id}";
-
-    private final Cluster cluster;
-    private final Registry registry;
-
-    public RegistryRoutes(Cluster cluster, Registry registry) {
-        this.cluster = cluster;
-        this.registry = registry;
-    }
 
     public List<Route> routes() {
         List<Route> routes = new ArrayList<>(List.of(

@@ -6,7 +6,6 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.broker.schema.registry.SubjectAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.SchemaVersion;
@@ -22,12 +21,11 @@ public record SubjectList(Cluster cluster) {
 
     private CompletableFuture<Response> page(Call call) {
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         ClusterImage image = cluster.image();
         SubjectAccess access = new SubjectAccess(cluster.authorizer(), call.caller(), image);
         List<SchemaVersion> latest = image.schemas().subjects().stream()
                 .filter(subject -> subject.name().compareTo(paging.after()) > 0
-                        && search.occursIn(subject.name())
+                        && paging.matches(subject.name())
                         && access.mayRead(subject.name()))
                 .flatMap(subject -> subject.latest().stream())
                 .limit(paging.limit() + 1L)

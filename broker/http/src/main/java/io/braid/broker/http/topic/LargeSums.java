@@ -110,9 +110,7 @@ final class LargeSums {
                     boolean more = sum != null && due.hasNext();
                     store(subject, Optional.ofNullable(sum), more);
                     if (more) {
-                        client.runtime()
-                                .delayed(PAUSE_MS, TimeUnit.MILLISECONDS, client.executor())
-                                .execute(() -> compute(client, due));
+                        var unusedNext = client.pause(PAUSE_MS).thenRun(() -> compute(client, due));
                     } else {
                         client.close();
                     }
@@ -133,13 +131,10 @@ final class LargeSums {
         return new TopicSums(subject.prefix(), "", true)
                 .range(brokers, from, subject.end())
                 .thenCompose(range -> {
-                    CompletableFuture<TopicSum> sum = CompletableFuture.completedFuture(
-                            range.sums().stream().reduce(before, TopicSum::plus));
+                    TopicSum sum = range.sums().stream().reduce(before, TopicSum::plus);
                     return range.next().isStart()
-                            ? sum
-                            : sum.thenComposeAsync(
-                                    partial -> add(client, subject, range.next(), partial),
-                                    client.runtime().delayed(PAUSE_MS, TimeUnit.MILLISECONDS, client.executor()));
+                            ? CompletableFuture.completedFuture(sum)
+                            : client.pause(PAUSE_MS).thenCompose(waited -> add(client, subject, range.next(), sum));
                 });
     }
 }

@@ -12,7 +12,6 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.broker.operations.ConfigChanges;
 import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.broker.operations.Estimate;
@@ -30,12 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The routes for prefix rules. Paths name a rule as Kafka's config requests do, such as {@code devices.*}. Thread-safe. */
-public final class RuleRoutes {
-    private final Cluster cluster;
-
-    public RuleRoutes(Cluster cluster) {
-        this.cluster = cluster;
-    }
+public record RuleRoutes(Cluster cluster) {
 
     public List<Route> routes() {
         return List.of(
@@ -47,12 +41,11 @@ public final class RuleRoutes {
     /** Lists the rules that the caller may read with DescribeConfigs. */
     private CompletableFuture<Response> list(Call call) {
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         Authorizer authorizer = cluster.authorizer().quietly();
         Caller caller = call.caller();
-        PageCollector<Rule> rules = new PageCollector<>(paging.after(), paging.limit());
+        PageCollector<Rule> rules = paging.collector();
         cluster.image().prefixRules().forEach(rule -> {
-            if (search.occursIn(rule.prefix())
+            if (paging.matches(rule.prefix())
                     && authorizer.allowsOnPrefix(
                             caller, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, rule.prefix())) {
                 rules.offer(RuleName.of(rule.prefix()), rule);
@@ -66,8 +59,7 @@ public final class RuleRoutes {
 
     private CompletableFuture<Response> alter(Call call) {
         String prefix = authorizedPrefix(call);
-        return call.body().thenCompose(body -> {
-            Call.expect(body, "settings");
+        return call.bodyWith("settings").thenCompose(body -> {
             ConfigChanges settings = Settings.parse(body);
             if (settings.isEmpty()) {
                 throw HttpError.invalid("settings must have at least one key; a null value deletes the key");
@@ -100,15 +92,11 @@ public final class RuleRoutes {
         boolean seesAll = cluster.authorizer()
                 .quietly()
                 .allowsOnPrefix(call.caller(), AclOperation.DESCRIBE, ResourceType.TOPIC, prefix);
-        return Settings.estimate(
-                        call,
-                        call.path("rule"),
-                        settings,
-                        sample(seesAll ? cluster.image().topicsWithPrefix(prefix) : List.of()))
-                .thenApply(estimate -> seesAll
-                        ? estimate
-                        : new Estimate(
-                                0, true, "may delete records; an estimate requires DESCRIBE permission on the prefix"));
+        Estimate hidden =
+                new Estimate(0, true, "may delete records; an estimate requires DESCRIBE permission on the prefix");
+        Sample sample = sample(seesAll ? cluster.image().topicsWithPrefix(prefix) : List.of());
+        return Settings.estimate(call, call.path("rule"), settings, sample)
+                .thenApply(found -> seesAll ? found : hidden);
     }
 
     /** Selects evenly spaced topics, so that the cost does not depend on their number. */

@@ -2,6 +2,7 @@ package io.braid.broker.http.topic;
 
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.api.Client;
+import io.braid.broker.http.api.Cluster;
 import io.braid.broker.operations.TopicSums;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.page.PartitionCursor;
@@ -25,9 +26,8 @@ final class StoredSums {
      */
     static CompletableFuture<Map<String, TopicSum>> byLevel(
             Client client, ClusterImage image, TopicSums query, PartitionCursor from, PartitionCursor end) {
-        return Futures.all(image.brokers().stream()
-                        .filter(broker -> !broker.fenced())
-                        .map(broker -> query.page(client.broker(broker.id()), from, end))
+        return Futures.all(Cluster.runningBrokers(image).stream()
+                        .map(id -> query.page(client.broker(id), from, end))
                         .toList())
                 .handle((pages, failure) -> failure == null
                                 && pages.stream().allMatch(page -> page.next().isStart())

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -42,19 +41,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Creates, alters and deletes topics. Thread-safe. */
-final class TopicChanges {
+record TopicChanges(Cluster cluster) {
     private static final int CREATE_VERSION = 7;
     private static final int DELETE_VERSION = 6;
     private static final int PARTITIONS_VERSION = 3;
     private static final int TIMEOUT_MS = 30_000;
     /** Selects the cluster's default. */
     private static final int USE_DEFAULT = -1;
-
-    private final Cluster cluster;
-
-    TopicChanges(Cluster cluster) {
-        this.cluster = cluster;
-    }
 
     /** Creates a topic. Its name is in the body, so the early check only denies callers who may create no topic. */
     CompletableFuture<Response> create(Call call) {
@@ -65,11 +58,11 @@ final class TopicChanges {
         if (call.preconditions().requiredTags().isPresent()) {
             throw HttpError.preconditionFailed("the list of topics has no ETag that If-Match could match");
         }
-        return call.body().thenCompose(body -> create(call, body));
+        return call.bodyWith("name", "partitions", "replicationFactor", "settings", "viewOf")
+                .thenCompose(body -> create(call, body));
     }
 
     private static CompletableFuture<Response> create(Call call, ObjectNode body) {
-        Call.expect(body, "name", "partitions", "replicationFactor", "settings", "viewOf");
         if (!body.path("name").isTextual()) {
             throw HttpError.invalid("name must be a string");
         }
@@ -77,15 +70,9 @@ final class TopicChanges {
                 .setName(body.get("name").textValue())
                 .setNumPartitions(count(body, "partitions"))
                 .setReplicationFactor((short) Math.min(Short.MAX_VALUE, count(body, "replicationFactor")));
-        for (ConfigEntry setting : Settings.parse(body).entries().toList()) {
-            topic.configs()
-                    .add(new CreatableTopicConfig().setName(setting.name()).setValue(String.valueOf(setting.value())));
-        }
+        Settings.parse(body).entries().forEach(entry -> addConfig(topic, entry.name(), String.valueOf(entry.value())));
         if (body.hasNonNull("viewOf")) {
-            topic.configs()
-                    .add(new CreatableTopicConfig()
-                            .setName(TopicImage.VIEW_OF)
-                            .setValue(body.get("viewOf").asText()));
+            addConfig(topic, TopicImage.VIEW_OF, body.get("viewOf").asText());
         }
         CreateTopicsRequestData request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics().add(topic);
@@ -105,6 +92,10 @@ final class TopicChanges {
                     return Response.json(HttpResponseStatus.CREATED, fields)
                             .with("location", call.request().prefix() + "/v1/topics/" + created.name());
                 });
+    }
+
+    private static void addConfig(CreatableTopic topic, String key, String value) {
+        topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value));
     }
 
     private static int count(JsonNode body, String name) {

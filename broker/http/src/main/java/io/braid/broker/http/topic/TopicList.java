@@ -9,7 +9,6 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
-import io.braid.broker.http.api.Substring;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
@@ -23,17 +22,11 @@ import org.apache.kafka.common.resource.ResourceType;
  * Lists the topics with a prefix in pages, optionally only those that contain a substring. Topics that are hidden from
  * the caller affect neither the cursor nor the scan limit, which would reveal them.
  */
-final class TopicList {
-    private final Cluster cluster;
-
-    TopicList(Cluster cluster) {
-        this.cluster = cluster;
-    }
+record TopicList(Cluster cluster) {
 
     Response page(Call call) {
         String prefix = call.query().text("prefix", "");
         boolean internal = call.query().flag("internal");
-        Substring search = Substring.of(call.query());
         Paging paging = Paging.of(call.query());
         int maxScanned =
                 call.query().number("maxScanned", HttpLimits.MAX_SCANNED_TOPICS, 1, HttpLimits.MAX_SCANNED_TOPICS);
@@ -50,7 +43,7 @@ final class TopicList {
                     || !(seesAll || authorizer.allowsOnTopic(caller, AclOperation.DESCRIBE, name))) {
                 continue;
             }
-            boolean matches = search.occursIn(name);
+            boolean matches = paging.matches(name);
             more = scanned == maxScanned || (matches && topics.size() == paging.limit());
             if (more) {
                 break;
@@ -62,7 +55,7 @@ final class TopicList {
             }
         }
         return new ListPage<>(topics, more ? last : "")
-                .toResponse("topics", TopicList::fields, new Fields().withIf(!search.isEmpty(), "scanned", scanned));
+                .toResponse("topics", TopicList::fields, new Fields().withIf(paging.isSearch(), "scanned", scanned));
     }
 
     /** Avoids a lookup for most names, because a search scans many. */

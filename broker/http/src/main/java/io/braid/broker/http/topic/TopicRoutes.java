@@ -7,7 +7,6 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.broker.http.topic.LargeSums.AgedSum;
 import io.braid.broker.operations.KeyIndexState;
 import io.braid.image.ClusterImage;
@@ -70,7 +69,7 @@ public final class TopicRoutes {
 
     private CompletableFuture<Response> list(Call call) {
         String separator = call.query().text("separator", "");
-        if (!separator.isEmpty() && !Substring.of(call.query()).isEmpty()) {
+        if (!separator.isEmpty() && !call.query().text("contains", "").isEmpty()) {
             throw HttpError.invalid("contains cannot be combined with separator; remove one of them");
         }
         return separator.isEmpty() ? CompletableFuture.completedFuture(list.page(call)) : tree.page(call, separator);
@@ -95,10 +94,7 @@ public final class TopicRoutes {
         if (!cluster.hasKeyIndex(topic)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        List<Integer> running = image.brokers().stream()
-                .filter(one -> !one.fenced())
-                .map(one -> one.id())
-                .toList();
+        List<Integer> running = Cluster.runningBrokers(image);
         return call.client()
                 .runtime()
                 .completeOnTimeout(

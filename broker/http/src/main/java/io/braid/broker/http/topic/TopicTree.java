@@ -32,7 +32,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * depends on its number of entries, not on the number of topics under them. Totals of few partitions are computed
  * immediately, and the others in the background.
  */
-final class TopicTree {
+record TopicTree(Cluster cluster, LargeSums large) {
     /** The maximum number of topics that one page visits to add up partition counts. */
     private static final int MAX_COUNTED = 20_000;
 
@@ -46,14 +46,6 @@ final class TopicTree {
      * @param partitions their total partition count, or -1 if there are too many topics to count
      */
     private record Level(String text, boolean isTopic, int topics, long partitions) {}
-
-    private final Cluster cluster;
-    private final LargeSums large;
-
-    TopicTree(Cluster cluster, LargeSums large) {
-        this.cluster = cluster;
-        this.large = large;
-    }
 
     CompletableFuture<Response> page(Call call, String separator) {
         String prefix = call.query().text("prefix", "");

@@ -8,7 +8,6 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ListPage;
 import io.braid.broker.http.api.Paging;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.http.api.Substring;
 import io.braid.broker.operations.Listings;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.protocol.json.Fields;
@@ -30,19 +29,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** The routes that list, describe and abort transactions. Thread-safe. */
-public final class TransactionRoutes {
+public record TransactionRoutes(Cluster cluster) {
     private static final int DESCRIBE_VERSION = 0;
     private static final int INIT_VERSION = 4;
     private static final String ONGOING = "Ongoing";
 
     /** The states in which a transaction blocks {@code read_committed} consumers. */
     private static final List<String> OPEN = List.of(ONGOING, "PrepareCommit", "PrepareAbort", "PrepareEpochFence");
-
-    private final Cluster cluster;
-
-    public TransactionRoutes(Cluster cluster) {
-        this.cluster = cluster;
-    }
 
     public List<Route> routes() {
         return List.of(
@@ -55,7 +48,6 @@ public final class TransactionRoutes {
     /** A substring search covers one page of the coordinators, and reports how many ids that is. */
     private static CompletableFuture<Response> list(Call call) {
         Paging paging = Paging.of(call.query());
-        Substring search = Substring.of(call.query());
         List<String> states = call.query().flag("open") ? OPEN : List.of();
         return new Listings(call.client())
                 .transactions(states, -1, paging.after())
@@ -66,12 +58,12 @@ public final class TransactionRoutes {
                                     .toList(),
                             response.next(),
                             response.partial());
-                    return ids.filter(search::occursIn)
+                    return ids.filter(paging::matches)
                             .limit(paging.limit(), id -> id)
                             .lookUp(call.client().runtime(), id -> id, id -> describe(call.client(), id)
                                     .thenApply(found -> found.map(described -> summary(call, described))))
                             .thenApply(page -> page.toResponse(
-                                    "transactions", summary -> summary, ids.scanned(search, id -> id, page.next())));
+                                    "transactions", summary -> summary, ids.scanned(paging, id -> id, page.next())));
                 });
     }
 

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -191,8 +190,7 @@ class RecordRulesTest {
                 List<StoredRecord> records = new ArrayList<>();
                 long timestamp = random.nextInt(5);
                 for (int offset = 0; offset < random.nextInt(12); offset++) {
-                    records.add(new StoredRecord(
-                            partition, offset, timestamp, Optional.empty(), Optional.empty(), List.of(), 1));
+                    records.add(StoredRecord.large(partition, offset, timestamp, 1));
                     timestamp += random.nextInt(4);
                 }
                 partitions.add(records);
