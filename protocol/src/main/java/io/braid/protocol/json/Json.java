@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Serializes maps, iterables, streams, numbers, booleans and null as compact JSON, and any other object as a string. Uses only
+ * Serializes a {@link JsonBody}, maps, iterables, streams, numbers, booleans and null as compact JSON, and any other object as a string. Uses only
  * Jackson's streaming API, which loads much faster than data binding. Thread-safe.
  */
 public final class Json {
@@ -45,6 +45,8 @@ public final class Json {
             generator.writeRawValue(String.valueOf(value));
         } else if (value instanceof Raw raw) {
             generator.writeRawValue(raw.json());
+        } else if (value instanceof JsonBody body) {
+            body.writeTo(generator);
         } else if (value instanceof Map<?, ?> map) {
             generator.writeStartObject();
             for (Map.Entry<?, ?> member : map.entrySet()) {

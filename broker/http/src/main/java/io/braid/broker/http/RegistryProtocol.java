@@ -1,7 +1,6 @@
 package io.braid.broker.http;
 
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.json.Json;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Set;
 
@@ -25,7 +24,7 @@ public final class RegistryProtocol {
     }
 
     public static Response response(HttpResponseStatus status, Object body) {
-        return Response.json(status, out -> Json.write(body, out)).with("content-type", MEDIA_TYPE);
+        return Response.json(status, body).with("content-type", MEDIA_TYPE);
     }
 
     public static Response error(HttpResponseStatus status, int code, String message) {

@@ -81,23 +81,15 @@ public final class Response {
         return new Response(status, headers, body);
     }
 
-    /** Builds a JSON response, or throws {@link RecordTooLargeException} if it exceeds {@link HttpLimits#MAX_RESPONSE_BYTES}. */
-    public static Response json(HttpResponseStatus status, JsonBody body) {
+    /** Builds a response from any value that {@link Json} supports, or throws {@link RecordTooLargeException} if it exceeds {@link HttpLimits#MAX_RESPONSE_BYTES}. */
+    public static Response json(HttpResponseStatus status, Object body) {
         ResponseBuffer bytes = new ResponseBuffer();
         write(body, bytes);
         bytes.write('\n'); // for readability in a terminal
         return new Response(status, JSON_HEADERS, bytes.toByteArray());
     }
 
-    public static Response json(HttpResponseStatus status, Map<String, ?> fields) {
-        return json(status, out -> Json.write(fields, out));
-    }
-
-    public static Response json(Map<String, ?> fields) {
-        return json(HttpResponseStatus.OK, fields);
-    }
-
-    public static Response json(JsonBody body) {
+    public static Response json(Object body) {
         return json(HttpResponseStatus.OK, body);
     }
 
@@ -113,9 +105,9 @@ public final class Response {
     }
 
     /** Writes a JSON value on one line. */
-    public static void write(JsonBody body, OutputStream to) {
+    public static void write(Object body, OutputStream to) {
         try (JsonGenerator out = JSON_FACTORY.createGenerator(to)) {
-            body.writeTo(out);
+            Json.write(body, out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

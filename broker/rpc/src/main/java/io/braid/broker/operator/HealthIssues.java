@@ -101,14 +101,14 @@ public final class HealthIssues {
         }
         if (!offline.isEmpty()) {
             issues.add(Alert.SHARDS_OFFLINE.issue(
-                    "shards " + names(offline),
+                    "shards " + SimilarIssues.ids(offline, MAX_LISTED_IDS),
                     "offline shards: " + offline.size()
                             + "; they have no leader, so their partitions cannot be read or written",
                     "start the brokers that host them; run braid shards describe to list the replicas"));
         }
         if (!behind.isEmpty()) {
             issues.add(Alert.SHARDS_UNDER_REPLICATED.issue(
-                    "shards " + names(behind),
+                    "shards " + SimilarIssues.ids(behind, MAX_LISTED_IDS),
                     "under-replicated shards: " + behind.size(),
                     "no action is needed once the lagging brokers have caught up"));
         }
@@ -159,16 +159,6 @@ public final class HealthIssues {
     /** Adds a warning that has no alert rule. */
     private void warn(String subject, String message, String action) {
         issues.add(new HealthIssue("", false, subject, message, action));
-    }
-
-    private static String names(List<Integer> ids) {
-        String first = String.join(
-                ", ",
-                ids.stream()
-                        .limit(MAX_LISTED_IDS)
-                        .map(id -> Integer.toString(id))
-                        .toList());
-        return ids.size() > MAX_LISTED_IDS ? first + ", ..." : first;
     }
 
     /** Returns the fields that the command line and the HTTP API show. Omits the alert if the issue has none. */

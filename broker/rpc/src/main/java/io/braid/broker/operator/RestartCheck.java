@@ -83,9 +83,9 @@ public final class RestartCheck {
     }
 
     private void shards(Map<Integer, Integer> minInSync) {
-        List<ShardImage> under = new ArrayList<>();
-        List<ShardImage> incomplete = new ArrayList<>();
-        List<ShardImage> moving = new ArrayList<>();
+        List<Integer> under = new ArrayList<>();
+        List<Integer> incomplete = new ArrayList<>();
+        List<Integer> moving = new ArrayList<>();
         for (ShardImage shard : image.shards()) {
             // A pool whose topics are all deleted has no data to lose.
             Integer wanted = minInSync.get(shard.poolId());
@@ -96,13 +96,13 @@ public final class RestartCheck {
                     .filter(id -> id != brokerId && runs(id))
                     .count();
             if (shard.isr().contains(brokerId) && left < Math.max(1, wanted)) {
-                under.add(shard);
+                under.add(shard.id());
             }
             if (!shard.isr().containsAll(shard.settledReplicas())) {
-                incomplete.add(shard);
+                incomplete.add(shard.id());
             }
             if (shard.moving()) {
-                moving.add(shard);
+                moving.add(shard.id());
             }
         }
         add(
@@ -117,16 +117,10 @@ public final class RestartCheck {
         return image.broker(id).map(broker -> !broker.fenced()).orElse(false);
     }
 
-    private void add(String kind, String message, List<ShardImage> shards) {
+    private void add(String kind, String message, List<Integer> shards) {
         if (!shards.isEmpty()) {
-            String names = String.join(
-                    ", ",
-                    shards.stream()
-                            .limit(MAX_LISTED_SHARDS)
-                            .map(shard -> Integer.toString(shard.id()))
-                            .toList());
-            String more = shards.size() > MAX_LISTED_SHARDS ? ", ..." : "";
-            reasons.add(new Reason(kind, shards.size() + " shards " + message + ": " + names + more));
+            String ids = SimilarIssues.ids(shards, MAX_LISTED_SHARDS);
+            reasons.add(new Reason(kind, shards.size() + " shards " + message + ": " + ids));
         }
     }
 

@@ -1,9 +1,7 @@
 package io.braid.broker.operator;
 
 import io.braid.protocol.json.Fields;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
@@ -33,16 +31,14 @@ public record ShardStorage(
         long overdueMs,
         String failure) {
     /** Returns the totals of some leaders, by their field names in the command line and the HTTP API. */
-    public static Map<String, Long> totals(List<ShardStorage> leaders) {
-        Map<String, Long> totals = new LinkedHashMap<>();
-        totals.put("objects", sum(leaders, ShardStorage::objects));
-        totals.put("storedBytes", sum(leaders, ShardStorage::storedBytes));
-        totals.put("dataBytes", sum(leaders, ShardStorage::dataBytes));
-        totals.put("pendingBytes", sum(leaders, ShardStorage::pendingBytes));
-        totals.put("uploadLagMs", max(leaders, ShardStorage::uploadLagMs));
-        totals.put("deadBytes", sum(leaders, ShardStorage::deadBytes));
-        totals.put("garbageObjects", sum(leaders, ShardStorage::garbageObjects));
-        return totals;
+    public static Fields totals(List<ShardStorage> leaders) {
+        return Fields.of("objects", sum(leaders, ShardStorage::objects))
+                .with("storedBytes", sum(leaders, ShardStorage::storedBytes))
+                .with("dataBytes", sum(leaders, ShardStorage::dataBytes))
+                .with("pendingBytes", sum(leaders, ShardStorage::pendingBytes))
+                .with("uploadLagMs", max(leaders, ShardStorage::uploadLagMs))
+                .with("deadBytes", sum(leaders, ShardStorage::deadBytes))
+                .with("garbageObjects", sum(leaders, ShardStorage::garbageObjects));
     }
 
     public static long sum(List<ShardStorage> shards, ToLongFunction<ShardStorage> value) {

@@ -3,6 +3,7 @@ package io.braid.broker.operator;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Shortens a list of health issues of one kind, such as lagging groups. Pure. */
 public final class SimilarIssues {
@@ -24,5 +25,11 @@ public final class SimilarIssues {
                     last.action()));
         }
         return listed;
+    }
+
+    /** Lists the first ids, and marks any omission. */
+    static String ids(List<Integer> ids, int max) {
+        String first = ids.stream().limit(max).map(String::valueOf).collect(Collectors.joining(", "));
+        return ids.size() > max ? first + ", ..." : first;
     }
 }

@@ -88,12 +88,8 @@ public final class QueueRoutes {
         if (report.isEmpty() && group.isEmpty()) {
             throw HttpError.of(Errors.GROUP_ID_NOT_FOUND, QueueReport.notFound(request.group(), request.topic()));
         }
-        Map<String, Object> body = new QueueFields(call.client().runtime().wallMs()).report(request.group(), report);
-        group.ifPresent(found -> {
-            body.put("state", found.state());
-            body.put("members", found.members());
-        });
-        return json(body);
+        Fields body = new QueueFields(call.client().runtime().wallMs()).report(request.group(), report);
+        return json(body.with("state", group.map(Summary::state)).with("members", group.map(Summary::members)));
     }
 
     /** Checks the type first, because DeleteGroups deletes a group of any type. */
@@ -131,6 +127,6 @@ public final class QueueRoutes {
     }
 
     private static Response json(Map<String, Object> body) {
-        return Response.json(out -> out.writeRawValue(Json.of(body)));
+        return Response.json(new Json.Raw(Json.of(body)));
     }
 }

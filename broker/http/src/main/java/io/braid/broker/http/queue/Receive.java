@@ -10,6 +10,8 @@ import io.braid.broker.http.record.AcquiredRecords;
 import io.braid.broker.http.record.AcquiredRecords.Lock;
 import io.braid.broker.http.record.RecordSchemas;
 import io.braid.image.TopicImage;
+import io.braid.protocol.json.Fields;
+import io.braid.protocol.json.JsonBody;
 import io.braid.protocol.message.ShareExtensions;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
@@ -169,12 +171,8 @@ final class Receive {
     }
 
     private Response toResponse(int lockMs) {
-        Response response = Response.json(out -> {
-            out.writeStartObject();
-            records.write(out, lock -> receipt(lock).encode(group));
-            out.writeNumberField("lockMs", lockMs);
-            out.writeEndObject();
-        });
+        JsonBody received = out -> records.write(out, lock -> receipt(lock).encode(group));
+        Response response = Response.json(Fields.of("records", received).with("lockMs", lockMs));
         call.memory().resize(response.bodyBytes());
         return response;
     }

@@ -88,9 +88,9 @@ public final class AcquiredRecords {
         return selected.stream().map(Selected::lock).toList();
     }
 
-    /** Writes the {@code records} field. */
+    /** Writes the records as an array. */
     public void write(JsonGenerator out, Function<Lock, String> receipts) throws IOException {
-        out.writeArrayFieldStart("records");
+        out.writeStartArray();
         for (Selected one : selected) {
             out.writeStartObject();
             RecordJson.writeFields(out, one.record(), format);

@@ -1,6 +1,5 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.http.JsonBody;
 import io.braid.broker.http.Response;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,20 +24,20 @@ final class EventChunk {
     }
 
     void addRecord(String cursor, StoredRecord record) {
-        add(cursor, "record", out -> RecordJson.write(out, record, query.format()));
+        add(cursor, "record", RecordJson.of(record, query.format()));
     }
 
     void addPosition(String cursor, Map<Integer, Long> positions) {
-        add(cursor, "position", out -> Positions.write(out, positions));
+        add(cursor, "position", positions);
     }
 
     void addWarnings(String cursor, Set<ScanWarning> warnings) {
-        add(cursor, "warnings", out -> ScanWarning.write(out, warnings));
+        add(cursor, "warnings", ScanWarning.fields(warnings));
     }
 
     /** Adds a warning that leaves the client's position unchanged. */
     void addWarning(ScanWarning warning) {
-        write("warnings", out -> ScanWarning.write(out, Set.of(warning)), bytes);
+        write("warnings", ScanWarning.fields(Set.of(warning)), bytes);
     }
 
     Optional<String> lastId() {
@@ -47,25 +46,23 @@ final class EventChunk {
 
     /** Reports the records that the expression has skipped since the previous chunk. */
     void addUnevaluated() {
-        query.filter()
-                .drainUnevaluated()
-                .ifPresent(skipped -> write("unevaluated", out -> RecordJson.write(out, skipped), bytes));
+        query.filter().drainUnevaluated().ifPresent(skipped -> write("unevaluated", RecordJson.of(skipped), bytes));
     }
 
-    private void add(String cursor, String event, JsonBody data) {
+    private void add(String cursor, String event, Object data) {
         lastId = query.tag().appendTo(cursor);
         addText("id: " + lastId + "\n");
         write(event, data, bytes);
     }
 
     /** Encodes an event that leaves the client's position unchanged. */
-    static byte[] withoutId(String event, JsonBody data) {
+    static byte[] withoutId(String event, Object data) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         write(event, data, out);
         return out.toByteArray();
     }
 
-    private static void write(String event, JsonBody data, ByteArrayOutputStream out) {
+    private static void write(String event, Object data, ByteArrayOutputStream out) {
         out.writeBytes(("event: " + event + "\ndata: ").getBytes(StandardCharsets.UTF_8));
         Response.write(data, out);
         out.write('\n');

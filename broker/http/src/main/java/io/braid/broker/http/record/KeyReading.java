@@ -1,6 +1,5 @@
 package io.braid.broker.http.record;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
@@ -9,12 +8,13 @@ import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.KeySource.Found;
 import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
+import io.braid.protocol.json.Fields;
+import io.braid.protocol.json.JsonBody;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.limit.ConcurrencyLimiter;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -185,21 +185,11 @@ final class KeyReading {
         boolean all = records.size() == found.records().size();
         KeyPosition next = all ? page.next() : page.next().at(found.positionAfter(records.size(), backward));
         Optional<String> version = all || backward ? page.version().map(KeyVersion::toString) : Optional.empty();
-        Response response = Response.json(out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart("records");
-            for (StoredRecord record : records) {
-                RecordJson.write(out, record, format);
-            }
-            out.writeEndArray();
-            out.writeStringField("cursor", next.toText(key));
-            out.writeBooleanField("end", all && !page.more());
-            writeState(out, version, page);
-            if (page.truncated()) {
-                out.writeBooleanField("logTruncated", true);
-            }
-            out.writeEndObject();
-        });
+        Fields fields = Fields.of("records", RecordJson.of(records, format))
+                .with("cursor", next.toText(key))
+                .with("end", all && !page.more());
+        Response response =
+                Response.json(withState(fields, version, page).withIf(page.truncated(), "logTruncated", true));
         return version.isPresent() ? response.with("etag", '"' + version.get() + '"') : response;
     }
 
@@ -207,45 +197,31 @@ final class KeyReading {
         return read(
                 KeyQuery.latest(topic.name(), keys),
                 pages -> pages.size() == keys.size() && isComplete(pages.get(keys.size() - 1), 1),
-                pages -> Response.json(out -> writeLatest(out, keys, pages)));
+                pages -> Response.json(latest(keys, pages)));
     }
 
-    private void writeLatest(JsonGenerator out, List<byte[]> keys, List<Found> pages) throws IOException {
-        out.writeStartObject();
-        out.writeArrayFieldStart("keys");
-        int count = 0;
+    private Fields latest(List<byte[]> keys, List<Found> pages) {
+        ValueFormat keyFormat = format == ValueFormat.BASE64 ? format : ValueFormat.TEXT;
+        List<Fields> rows = new ArrayList<>();
         for (Found found : pages) {
-            if (!isComplete(found, 1) || (count > 0 && isFull())) {
+            if (!isComplete(found, 1) || (!rows.isEmpty() && isFull())) {
                 break;
             }
-            out.writeStartObject();
-            out.writeFieldName("key");
-            ValueFormat keyFormat = format == ValueFormat.BASE64 ? format : ValueFormat.TEXT;
-            keyFormat.write(out, StoredRecord.Bytes.of(ByteBuffer.wrap(keys.get(count++)), Integer.MAX_VALUE));
-            out.writeFieldName("record");
-            if (found.records().isEmpty()) {
-                out.writeNull();
-            } else {
-                RecordJson.write(out, stored(found.records().get(0)), format);
-            }
-            writeState(out, found.page().version().map(KeyVersion::toString), found.page());
-            out.writeEndObject();
+            ByteBuffer bytes = ByteBuffer.wrap(keys.get(rows.size()));
+            JsonBody key = out -> keyFormat.write(out, StoredRecord.Bytes.of(bytes, Integer.MAX_VALUE));
+            JsonBody record = found.records().isEmpty()
+                    ? null
+                    : RecordJson.of(stored(found.records().get(0)), format);
+            Optional<String> version = found.page().version().map(KeyVersion::toString);
+            rows.add(withState(Fields.of("key", key).with("record", record), version, found.page()));
         }
-        out.writeEndArray();
-        out.writeBooleanField("end", count == keys.size());
-        out.writeEndObject();
+        return Fields.of("keys", rows).with("end", rows.size() == keys.size());
     }
 
-    private static void writeState(JsonGenerator out, Optional<String> version, KeyPage page) throws IOException {
-        if (version.isPresent()) {
-            out.writeStringField("version", version.get());
-        }
-        if (page.pending()) {
-            out.writeBooleanField("openTransaction", true);
-        }
-        if (page.overtaken()) {
-            out.writeBooleanField("overtaken", true);
-        }
+    private static Fields withState(Fields fields, Optional<String> version, KeyPage page) {
+        return fields.with("version", version)
+                .withIf(page.pending(), "openTransaction", true)
+                .withIf(page.overtaken(), "overtaken", true);
     }
 
     private StoredRecord stored(IndexedRecord record) {

@@ -1,8 +1,6 @@
 package io.braid.broker.http.record;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.http.api.HttpError;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -57,13 +55,5 @@ final class Positions {
             }
         });
         return text.length() == 0 ? positions.keySet().iterator().next() + ":0" : text.toString();
-    }
-
-    static void write(JsonGenerator out, Map<Integer, Long> positions) throws IOException {
-        out.writeStartObject();
-        for (Map.Entry<Integer, Long> position : positions.entrySet()) {
-            out.writeNumberField(Integer.toString(position.getKey()), position.getValue());
-        }
-        out.writeEndObject();
     }
 }

@@ -5,6 +5,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.braid.protocol.json.Fields;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -108,12 +109,8 @@ final class RecordEventStream {
         }
         if (cause instanceof HttpError error) {
             if (explains) {
-                var unused = stream.send(EventChunk.withoutId("end", out -> {
-                    out.writeStartObject();
-                    out.writeStringField("code", error.code());
-                    out.writeStringField("message", error.getMessage());
-                    out.writeEndObject();
-                }));
+                Fields reason = Fields.of("code", error.code()).with("message", error.getMessage());
+                var unused = stream.send(EventChunk.withoutId("end", reason));
             }
         } else if (!(cause instanceof RejectedExecutionException)) { // occurs during shutdown
             LOG.error("event=follow_failed", cause);

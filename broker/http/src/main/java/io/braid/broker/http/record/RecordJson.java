@@ -3,26 +3,41 @@ package io.braid.broker.http.record;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.braid.broker.schema.Decoded;
 import io.braid.broker.schema.filter.FieldFilter;
+import io.braid.protocol.json.Fields;
+import io.braid.protocol.json.JsonBody;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Optional;
 
 /** Writes records as JSON. Stateless. */
 final class RecordJson {
     private RecordJson() {}
 
-    static void write(JsonGenerator out, StoredRecord record, ValueFormat format) throws IOException {
+    static JsonBody of(StoredRecord record, ValueFormat format) {
+        return out -> write(out, record, format);
+    }
+
+    static JsonBody of(Collection<StoredRecord> records, ValueFormat format) {
+        return out -> {
+            out.writeStartArray();
+            for (StoredRecord record : records) {
+                write(out, record, format);
+            }
+            out.writeEndArray();
+        };
+    }
+
+    private static void write(JsonGenerator out, StoredRecord record, ValueFormat format) throws IOException {
         out.writeStartObject();
         writeFields(out, record, format);
         out.writeEndObject();
     }
 
-    static void write(JsonGenerator out, FieldFilter.Unevaluated skipped) throws IOException {
-        out.writeStartObject();
-        out.writeNumberField("records", skipped.records());
-        out.writeNumberField("partition", skipped.partition());
-        out.writeNumberField("offset", skipped.offset());
-        out.writeStringField("reason", skipped.reason());
-        out.writeEndObject();
+    static Fields of(FieldFilter.Unevaluated skipped) {
+        return Fields.of("records", skipped.records())
+                .with("partition", skipped.partition())
+                .with("offset", skipped.offset())
+                .with("reason", skipped.reason());
     }
 
     static void writeFields(JsonGenerator out, StoredRecord record, ValueFormat format) throws IOException {

@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
+import io.braid.protocol.json.Fields;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Set;
@@ -39,36 +40,20 @@ final class RecordPage {
     }
 
     Response toResponse(Map<Integer, Long> next, String cursor, Coverage coverage) {
-        var unevaluated = query.filter().drainUnevaluated();
         Set<ScanWarning> warnings = new TreeSet<>(coverage.warnings());
         if (query.epochs().truncated()) {
             warnings.add(ScanWarning.LOG_TRUNCATED);
         }
-        Response response = Response.json(out -> {
-            out.writeStartObject();
-            out.writeArrayFieldStart("records");
-            for (StoredRecord record : records) {
-                RecordJson.write(out, record, query.format());
-            }
-            out.writeEndArray();
-            out.writeFieldName("next");
-            Positions.write(out, next);
-            out.writeStringField("cursor", query.tag().appendTo(cursor));
-            out.writeNumberField("scannedBytes", coverage.scannedBytes());
-            out.writeNumberField("scannedRecords", coverage.scannedRecords());
-            out.writeNumberField("matchedRecords", matchedRecords);
-            if (unevaluated.isPresent()) {
-                out.writeFieldName("unevaluated");
-                RecordJson.write(out, unevaluated.get());
-            }
-            out.writeBooleanField("start", coverage.start());
-            out.writeBooleanField("end", coverage.end());
-            if (!warnings.isEmpty()) {
-                out.writeFieldName("warnings");
-                ScanWarning.write(out, warnings);
-            }
-            out.writeEndObject();
-        });
+        Response response = Response.json(Fields.of("records", RecordJson.of(records, query.format()))
+                .with("next", next)
+                .with("cursor", query.tag().appendTo(cursor))
+                .with("scannedBytes", coverage.scannedBytes())
+                .with("scannedRecords", coverage.scannedRecords())
+                .with("matchedRecords", matchedRecords)
+                .with("unevaluated", query.filter().drainUnevaluated().map(RecordJson::of))
+                .with("start", coverage.start())
+                .with("end", coverage.end())
+                .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings)));
         return next.size() == 1
                 ? response.with(
                         "etag", query.tag().etag(next.values().iterator().next()))

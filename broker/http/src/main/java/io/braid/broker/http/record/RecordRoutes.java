@@ -140,7 +140,7 @@ public final class RecordRoutes {
                         }
                         Optional<StoredRecord> found = at(offset, one, decoder);
                         if (found.isPresent()) {
-                            return Response.json(out -> RecordJson.write(out, found.get(), format));
+                            return Response.json(RecordJson.of(found.get(), format));
                         }
                     }
                     throw new HttpError(

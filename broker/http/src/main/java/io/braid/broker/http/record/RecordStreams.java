@@ -73,8 +73,8 @@ record RecordStreams(
         boolean atEnd = last.isEmpty() && (from.equals("latest") || from.startsWith("last:"));
         CompletableFuture<TopicImage> created = reader.awaitTopic(call.path("topic"));
         var unusedId = stream.send((RETRY + (atEnd ? "id: " + BEGINNING + "\n" : "")).getBytes(StandardCharsets.UTF_8));
-        var unusedWarning = stream.send(
-                EventChunk.withoutId("warnings", out -> ScanWarning.write(out, Set.of(ScanWarning.TOPIC_MISSING))));
+        var unusedWarning =
+                stream.send(EventChunk.withoutId("warnings", ScanWarning.fields(Set.of(ScanWarning.TOPIC_MISSING))));
         Runnable heartbeat = () -> {
             try {
                 cluster.authorize(call, AclOperation.READ, call.path("topic"));

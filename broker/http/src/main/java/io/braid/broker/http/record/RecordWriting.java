@@ -12,7 +12,8 @@ import io.braid.broker.writer.Append;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.AppendCondition;
-import io.braid.protocol.json.Json;
+import io.braid.protocol.json.Fields;
+import io.braid.protocol.json.JsonBody;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -61,7 +63,7 @@ final class RecordWriting {
     }
 
     /** A record and its outcome: an offset, an error, or that an earlier request has stored it. */
-    private static final class Written {
+    private static final class Written implements JsonBody {
         final int partition;
         final NewRecord given;
         long offset = -1;
@@ -73,6 +75,21 @@ final class RecordWriting {
             this.partition = partition;
             this.given = given;
             this.timestampMs = given.record().timestamp();
+        }
+
+        @Override
+        public void writeTo(JsonGenerator out) throws IOException {
+            out.writeStartObject();
+            out.writeNumberField("partition", partition);
+            if (offset >= 0) {
+                out.writeNumberField("offset", offset);
+                out.writeNumberField("timestamp", timestampMs);
+            } else if (duplicate) {
+                out.writeBooleanField("duplicate", true);
+            } else {
+                out.writeStringField("error", error.map(HttpError::code).orElse(Errors.OPERATION_NOT_ATTEMPTED.name()));
+            }
+            out.writeEndObject();
         }
     }
 
@@ -231,40 +248,37 @@ final class RecordWriting {
             });
             return;
         }
-        Errors error = Errors.forCode(response.errorCode());
-        String culprit = firstInvalid(batch, response);
+        Optional<HttpError> error = errorOf(batch, response);
         for (int i = 0; i < batch.size(); i++) {
             Written one = batch.get(i);
-            OptionalLong end = AppendCondition.endIn(response);
-            if (end.isPresent()) {
-
-                one.error = Optional.of(endOffsetMismatch(response.index(), end.getAsLong()));
-                continue;
+            one.error = error;
+            if (error.isEmpty()) {
+                one.offset = response.baseOffset() + i;
+                one.timestampMs = response.logAppendTimeMs() < 0 ? one.timestampMs : response.logAppendTimeMs();
             }
-            if (error == KeyCondition.CONFLICT && expectedVersion.isPresent()) {
-
-                one.error = Optional.of(KeyAppend.conflict(
-                        Utils.toArray(one.given.record().key()),
-                        expectedVersion.get(),
-                        KeyCondition.versionIn(response)));
-                continue;
-            }
-            if (error == KeyCondition.UNDECIDED && expectedVersion.isPresent()) { // the message names the partition
-
-                one.error = Optional.of(HttpError.of(error, response.errorMessage()));
-                continue;
-            }
-            if (error != Errors.NONE) {
-                one.error = Optional.of(HttpError.of(
-                        error,
-                        "partition " + response.index() + " of " + topic.name() + ": "
-                                + (response.errorMessage() == null ? error.message() : response.errorMessage())
-                                + culprit));
-                continue;
-            }
-            one.offset = response.baseOffset() + i;
-            one.timestampMs = response.logAppendTimeMs() < 0 ? one.timestampMs : response.logAppendTimeMs();
         }
+    }
+
+    private Optional<HttpError> errorOf(List<Written> batch, PartitionProduceResponse response) {
+        Errors error = Errors.forCode(response.errorCode());
+        OptionalLong end = AppendCondition.endIn(response);
+        if (end.isPresent()) {
+            return Optional.of(endOffsetMismatch(response.index(), end.getAsLong()));
+        }
+        if (error == KeyCondition.CONFLICT && expectedVersion.isPresent()) {
+            byte[] key = Utils.toArray(batch.get(0).given.record().key());
+            return Optional.of(KeyAppend.conflict(key, expectedVersion.get(), KeyCondition.versionIn(response)));
+        }
+        if (error == KeyCondition.UNDECIDED && expectedVersion.isPresent()) { // the message names the partition
+            return Optional.of(HttpError.of(error, response.errorMessage()));
+        }
+        if (error == Errors.NONE) {
+            return Optional.empty();
+        }
+        String reason =
+                Objects.requireNonNullElse(response.errorMessage(), error.message()) + firstInvalid(batch, response);
+        return Optional.of(
+                HttpError.of(error, "partition " + response.index() + " of " + topic.name() + ": " + reason));
     }
 
     /** Translates a position in the batch, because a request can be split into several batches. */
@@ -299,19 +313,9 @@ final class RecordWriting {
         if (rejection.isPresent() && nothingWritten) {
             throw rejection.get();
         }
-        Response response = Response.json(rejection.map(HttpError::status).orElse(HttpResponseStatus.OK), out -> {
-            out.writeStartObject();
-            if (rejection.isPresent()) {
-                out.writeFieldName("error");
-                Json.write(rejection.get().fields(), out);
-            }
-            out.writeArrayFieldStart("records");
-            for (Written one : records) {
-                write(out, one);
-            }
-            out.writeEndArray();
-            out.writeEndObject();
-        });
+        Response response = Response.json(
+                rejection.map(HttpError::status).orElse(HttpResponseStatus.OK),
+                Fields.of("error", rejection.map(HttpError::fields)).with("records", records));
         Optional<String> etag =
                 rejection.isEmpty() && isOnePartition() && !records.get(0).duplicate ? etag() : Optional.empty();
         return etag.map(value -> response.with("etag", value)).orElse(response);
@@ -331,21 +335,5 @@ final class RecordWriting {
                         ? Optional.of(new KeyVersion(topic.id(), placement.fingerprint(), last, lastMs))
                         : Optional.empty())
                 .map(KeyAppend::etag);
-    }
-
-    private static void write(JsonGenerator out, Written one) throws IOException {
-        out.writeStartObject();
-        out.writeNumberField("partition", one.partition);
-        if (one.offset >= 0) {
-            out.writeNumberField("offset", one.offset);
-            out.writeNumberField("timestamp", one.timestampMs);
-        } else if (one.duplicate) {
-            out.writeBooleanField("duplicate", true);
-        } else if (one.error.isPresent()) {
-            out.writeStringField("error", one.error.get().code());
-        } else {
-            out.writeStringField("error", Errors.OPERATION_NOT_ATTEMPTED.name());
-        }
-        out.writeEndObject();
     }
 }

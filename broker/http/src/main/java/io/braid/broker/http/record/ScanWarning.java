@@ -1,7 +1,7 @@
 package io.braid.broker.http.record;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import io.braid.protocol.json.Fields;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -32,14 +32,9 @@ enum ScanWarning {
                 : Set.of();
     }
 
-    static void write(JsonGenerator out, Set<ScanWarning> warnings) throws IOException {
-        out.writeStartArray();
-        for (ScanWarning warning : warnings) {
-            out.writeStartObject();
-            out.writeStringField("code", warning.name());
-            out.writeStringField("message", warning.message);
-            out.writeEndObject();
-        }
-        out.writeEndArray();
+    static List<Fields> fields(Set<ScanWarning> warnings) {
+        return warnings.stream()
+                .map(one -> Fields.of("code", one.name()).with("message", one.message))
+                .toList();
     }
 }

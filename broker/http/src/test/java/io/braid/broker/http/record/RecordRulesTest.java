@@ -9,6 +9,7 @@ import io.braid.broker.http.record.StoredRecord.Bytes;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.Principal;
+import io.braid.protocol.json.JsonBody;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -75,7 +76,8 @@ class RecordRulesTest {
 
     private static String show(ValueFormat format, byte[] value, int max) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        Response.write(out -> format.write(out, Bytes.of(ByteBuffer.wrap(value), max)), text);
+        JsonBody json = out -> format.write(out, Bytes.of(ByteBuffer.wrap(value), max));
+        Response.write(json, text);
         return text.toString(StandardCharsets.UTF_8);
     }
 

@@ -1,4 +1,4 @@
-package io.braid.broker.http;
+package io.braid.protocol.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
