@@ -60,24 +60,7 @@ public final class AdminServer implements AutoCloseable {
     private final OpenConnections connections = OpenConnections.ofAdmin();
     private volatile HttpService api = AdminServer::notOpen;
     private volatile Supplier<Optional<String>> catchingUp = Optional::empty;
-    private Channel acceptor; // set once, in start
-
-    private AdminServer(
-            NodeRuntime runtime,
-            Scrape metrics,
-            MetricsLogin login,
-            Supplier<Optional<String>> notReady,
-            Supplier<Optional<String>> failure,
-            boolean tlsEnabled) {
-        this.failure = failure;
-        this.metrics = metrics;
-        this.login = login;
-        this.notReady = notReady;
-        this.tlsEnabled = tlsEnabled;
-        this.loop = runtime.eventLoops("admin-network", 1);
-        this.threads = pool(runtime, "admin");
-        this.scrapes = pool(runtime, "admin-metrics");
-    }
+    private Channel acceptor; // null if the address could not be bound
 
     /**
      * Binds the address and starts serving. The callbacks run on this server's threads.
@@ -99,11 +82,11 @@ public final class AdminServer implements AutoCloseable {
             Supplier<Optional<String>> failure,
             ListenerSecurity security)
             throws IOException {
-        return start(runtime, address, metrics, login, notReady, failure, security, CONNECTION_TIMEOUT);
+        return new AdminServer(runtime, address, metrics, login, notReady, failure, security, CONNECTION_TIMEOUT);
     }
 
     /** Starts a server with a custom timeout for receiving a request, handling it and sending the response. */
-    static AdminServer start(
+    AdminServer(
             NodeRuntime runtime,
             InetSocketAddress address,
             Scrape metrics,
@@ -113,16 +96,21 @@ public final class AdminServer implements AutoCloseable {
             ListenerSecurity security,
             Duration timeout)
             throws IOException {
-        AdminServer admin = new AdminServer(
-                runtime, metrics, login, notReady, failure, security.tls().isPresent());
+        this.metrics = metrics;
+        this.login = login;
+        this.notReady = notReady;
+        this.failure = failure;
+        this.tlsEnabled = security.tls().isPresent();
+        this.loop = runtime.eventLoops("admin-network", 1);
+        this.threads = pool(runtime, "admin");
+        this.scrapes = pool(runtime, "admin-metrics");
         try {
-            admin.acceptor = new HttpPort(false, admin::handle, security, new TlsTurns(), timeout)
-                    .bind(runtime, address, admin.loop, admin.loop, loop -> admin.connections);
+            acceptor = new HttpPort(false, this::handle, security, new TlsTurns(), timeout)
+                    .bind(runtime, address, loop, loop, any -> connections);
         } catch (IOException e) {
-            admin.close();
+            close();
             throw e;
         }
-        return admin;
     }
 
     private static ExecutorService pool(NodeRuntime runtime, String name) {

@@ -34,9 +34,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -111,10 +111,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     static void serve(SocketChannel channel, HttpPort port, OpenConnections connections) {
         HttpConnection connection = new HttpConnection(channel, port, connections);
         ChannelPipeline pipeline = channel.pipeline();
-        BiConsumer<ChannelHandlerContext, String> rejection =
-                (context, reason) -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
-        port.security().tls().ifPresent(context -> pipeline.addLast(new TlsOrPlain(context.get(), port, rejection)));
-        pipeline.addLast(new WrongProtocolDetector(rejection));
+        Consumer<String> rejection = reason -> connection.reject(HttpResponseStatus.BAD_REQUEST, reason);
+        pipeline.addLast(new ProtocolDetector(port.security().tls().map(Supplier::get), port, rejection));
         if (port.forStreams()) {
             pipeline.addLast(new Http2Switch(port, connections));
         }

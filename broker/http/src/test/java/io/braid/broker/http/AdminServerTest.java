@@ -244,7 +244,7 @@ class AdminServerTest {
     @Test
     void connectionWithoutACompleteRequestTimesOut() throws IOException {
         Duration timeout = Duration.ofSeconds(3);
-        try (AdminServer server = AdminServer.start(
+        try (AdminServer server = new AdminServer(
                         NodeRuntime.SYSTEM,
                         ANY_PORT,
                         writer -> {},
