@@ -58,7 +58,7 @@ abstract class BalanceScenario extends Benchmark {
         cluster =
                 nodeOptions.braid(newDirectory(), NODES + 1, Map.of()).keepData(true); // for the analysis of a failure
         defer(cluster::close);
-        cluster.start(NODES);
+        cluster.start(NODES, LocalCluster.START);
         boolean balanced;
         try (LoadProducer opened = ClientKind.BRAID.producer(ProducerSettings.of(brokers()))) {
             producer = opened;

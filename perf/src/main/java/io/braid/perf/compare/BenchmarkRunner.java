@@ -4,9 +4,8 @@ import io.braid.perf.measure.IdleMachine;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Results;
-import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeSetup;
 import io.braid.perf.nodes.PerfProcess;
 import io.braid.perf.nodes.Testbed;
 import io.braid.perf.nodes.TlsFiles;
@@ -114,7 +113,9 @@ final class BenchmarkRunner {
                     running.containsKey(broker) ? running.get(broker) : startAndWarmUp(session, broker, round);
             arguments.addAll(cluster.access());
             Collections.replaceAll(
-                    arguments, Workloads.DATA, cluster.nodes().directory().toString());
+                    arguments,
+                    Workloads.DATA,
+                    cluster.nodes().setup().directory().toString());
             pids = cluster.nodes().pids();
         } else {
             arguments.add("--heap=" + heap(session));
@@ -138,7 +139,7 @@ final class BenchmarkRunner {
             settings.putAll(tls.nodeSettings());
             access.add("--command-config=" + tls.client());
         }
-        Testbed nodes = new Testbed(cluster(session, broker, directory, settings));
+        Testbed nodes = cluster(session, broker, directory, settings);
         nodes.own(directory);
         running.put(broker, new Running(nodes, access));
         start(session, nodes, broker, round);
@@ -155,13 +156,12 @@ final class BenchmarkRunner {
         running.clear();
     }
 
-    private LocalCluster cluster(Session session, String broker, Path directory, Map<String, String> all)
+    private Testbed cluster(Session session, String broker, Path directory, Map<String, String> all)
             throws IOException, InterruptedException {
         Path installation = setup.installations().get(broker);
         return broker.equals(Workload.KAFKA)
-                ? KafkaNodes.cluster(new KafkaNodes.Setup(installation, directory, session.nodes(), heap(session), all))
-                : BraidNodes.cluster(
-                        new BraidNodes.Setup(installation, directory, session.nodes(), heap(session), all));
+                ? Testbed.kafka(installation, directory, session.nodes(), heap(session), all)
+                : Testbed.braid(new NodeSetup(installation, directory, session.nodes(), heap(session), all));
     }
 
     private String heap(Session session) {

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -58,7 +57,7 @@ final class MachineFacts {
     }
 
     private static String outputOf(String... command) throws IOException, InterruptedException {
-        Commands.Outcome outcome = Commands.run(QUICK, List.of(command), Map.of());
+        Commands.Outcome outcome = Commands.run(QUICK, List.of(command));
         return outcome.ok() ? outcome.output() : "unknown";
     }
 

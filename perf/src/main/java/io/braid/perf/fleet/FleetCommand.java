@@ -171,7 +171,7 @@ public final class FleetCommand extends SweepBenchmark {
                 Integer.toString(Math.max(1, replicas - 1)));
         try (Testbed local =
                 newNodes(system, directory, nodes.orElse(replicas), defaults).keepData(data.isPresent())) {
-            var started = new FleetNodes(local, kafkaHome.filter(home -> system == ClientKind.KAFKA), options.limit());
+            var started = new FleetNodes(local, system, options.limit());
             boolean passed = runScenarios(
                     cluster, "fleet", size, new FleetRun.Target(local.brokers(), system, Optional.of(started)));
             for (int node = 1; !passed && out.isPresent() && node <= local.size(); node++) {

@@ -1,21 +1,19 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Wait;
-import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Ports;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
@@ -24,10 +22,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * Measures, restarts and replaces the local nodes of one run. Blocks.
  *
- * @param kafkaHome empty for Braid
  * @param limit the timeout of each wait for a node
  */
-record FleetNodes(LocalCluster cluster, Optional<Path> kafkaHome, Duration limit) {
+record FleetNodes(LocalCluster cluster, ClientKind system, Duration limit) {
     private static final int SAMPLED_PARTITIONS = 2_000;
     private static final long POLL_MS = 500;
 
@@ -49,10 +46,8 @@ record FleetNodes(LocalCluster cluster, Optional<Path> kafkaHome, Duration limit
         return bytes;
     }
 
-    void killAll() throws InterruptedException {
-        for (int node = 1; node <= cluster.size(); node++) {
-            cluster.kill(node);
-        }
+    void killAll() {
+        cluster.setup().ids().forEach(cluster::kill);
     }
 
     /** Starts all nodes and waits until they are ready. */
@@ -63,14 +58,13 @@ record FleetNodes(LocalCluster cluster, Optional<Path> kafkaHome, Duration limit
     /** Deletes the data of a stopped controller, and allows it to rejoin the quorum. */
     void replaceDisk(int node) throws Exception {
         Directories.remove(cluster.data(node));
-        if (kafkaHome.isPresent()) {
-            var setup = new KafkaNodes.Setup(kafkaHome.get(), cluster.directory(), cluster.size(), "", Map.of());
-            KafkaNodes.format(setup, node, List.of());
+        if (system == ClientKind.KAFKA) {
+            KafkaNodes.format(cluster.setup(), node, List.of());
             return;
         }
-        String controller = cluster.controller(node == 1 ? 2 : 1);
-        List<String> words = List.of("quorum", "replace", Integer.toString(node), "--controller", controller);
-        await("braid quorum replace " + node + " still failed", () -> BraidNodes.run(limit, words)
+        String controller = cluster.ports().address(node == 1 ? 2 : 1, Ports.CONTROLLER);
+        await("braid quorum replace " + node + " still failed", () -> cluster.braid(
+                        limit, "quorum", "replace", node, "--controller", controller)
                 .ok());
     }
 
@@ -92,7 +86,7 @@ record FleetNodes(LocalCluster cluster, Optional<Path> kafkaHome, Duration limit
         }
     }
 
-    private void await(String problem, Wait.Condition<IOException> condition) throws IOException {
+    private void await(String problem, Wait.Attempt<Boolean, IOException> condition) throws IOException {
         Wait.orFail(problem, limit, POLL_MS, condition);
     }
 }

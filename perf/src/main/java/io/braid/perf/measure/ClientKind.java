@@ -1,19 +1,13 @@
 package io.braid.perf.measure;
 
-import java.util.Locale;
 import java.util.Map;
 
 /** The client library that generates the load. */
-public enum ClientKind {
+public enum ClientKind implements Named {
     /** kafka-clients, the Java library of Apache Kafka. */
     KAFKA,
     /** Braid's client library. */
     BRAID;
-
-    /** Returns the name used on the command line and in result lines. */
-    public String text() {
-        return name().toLowerCase(Locale.ROOT);
-    }
 
     /**
      * Returns the library with the given name.

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs external programs. */
 public final class Commands {
@@ -36,14 +36,20 @@ public final class Commands {
         }
     }
 
-    /** Runs a program to completion, merging its standard output and standard error. */
-    public static Outcome run(Duration timeout, List<String> command, Map<String, String> environment)
-            throws IOException, InterruptedException {
+    /** Builds a command line. A list contributes its elements, and any other part its string form. */
+    public static List<String> words(Object... parts) {
+        return Stream.of(parts)
+                .<Object>flatMap(part -> part instanceof List<?> several ? several.stream() : Stream.of(part))
+                .map(Object::toString)
+                .toList();
+    }
+
+    /** Runs a program, given as {@link #words}, to completion. Merges its standard output and standard error. */
+    public static Outcome run(Duration timeout, Object... command) throws IOException, InterruptedException {
         Path output = Files.createTempFile("braid-perf", ".out");
         try {
-            ProcessBuilder builder = new ProcessBuilder(command);
-            builder.environment().putAll(environment);
-            Process process = builder.redirectErrorStream(true)
+            Process process = new ProcessBuilder(words(command))
+                    .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
             process.getOutputStream().close();

@@ -2,7 +2,6 @@ package io.braid.perf.measure;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Waits until the machine is idle. Stateless; blocks. */
 public final class IdleMachine {
@@ -19,20 +18,14 @@ public final class IdleMachine {
      * @param nodes the processes whose CPU usage is ignored
      * @return the last measured usage, in percent of a core
      */
-    public static double await(List<Long> nodes, Duration limit) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + limit.toNanos();
-        while (true) {
-            double machine = ProcessStats.machineCpuSeconds();
-            double own = ProcessStats.cpuSeconds(nodes);
-            long startedNs = System.nanoTime();
-            TimeUnit.MILLISECONDS.sleep(SAMPLE_MS);
-            double seconds = (System.nanoTime() - startedNs) / 1e9;
-            double others = ProcessStats.machineCpuSeconds() - machine;
-            others -= ProcessStats.cpuSeconds(nodes) - own;
-            double percent = Math.max(0, 100 * others / seconds);
-            if (percent < BUSY_PERCENT || System.nanoTime() - deadlineNs >= 0) {
-                return percent;
-            }
-        }
+    public static double await(List<Long> nodes, Duration limit) {
+        return Wait.forResult(limit, 0, () -> otherCpuPercent(nodes), percent -> percent < BUSY_PERCENT);
+    }
+
+    private static double otherCpuPercent(List<Long> nodes) throws InterruptedException {
+        double before = ProcessStats.machineCpuSeconds() - ProcessStats.cpuSeconds(nodes);
+        Thread.sleep(SAMPLE_MS);
+        double after = ProcessStats.machineCpuSeconds() - ProcessStats.cpuSeconds(nodes);
+        return Math.max(0, 100 * (after - before) / (SAMPLE_MS / 1e3));
     }
 }

@@ -5,23 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Runs the JDK's jcmd against one process. Each call blocks for at most ten minutes. */
-public final class Jcmd {
+public record Jcmd(Path program, long pid) {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
-
-    private final Path program;
-    private final long pid;
-
-    private Jcmd(Path program, long pid) {
-        this.program = program;
-        this.pid = pid;
-    }
 
     /**
      * Locates jcmd in the running JDK, then in JAVA_HOME, then on the PATH.
@@ -54,8 +44,7 @@ public final class Jcmd {
      * @throws IOException if the command fails, or the process has exited or is not a JVM of this user
      */
     public String run(String... command) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(program.toString(), Long.toString(pid)));
-        line.addAll(List.of(command));
-        return Commands.run(TIMEOUT, line, Map.of()).orThrow("cannot attach to process " + pid + " with " + program);
+        return Commands.run(TIMEOUT, program, pid, List.of(command))
+                .orThrow("cannot attach to process " + pid + " with " + program);
     }
 }

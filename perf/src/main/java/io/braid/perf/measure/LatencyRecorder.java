@@ -1,6 +1,5 @@
 package io.braid.perf.measure;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -51,24 +50,15 @@ public final class LatencyRecorder {
      * @param prefix an optional name prefix: {@code ack} yields {@code ackP50Ms}
      */
     public void putInto(ResultLine line, String prefix) {
-        collect();
-        for (Point point : POINTS) {
-            line.put(name(prefix, point.name()), percentileMs(point.percent()));
-        }
-        boolean none = total.getTotalCount() == 0;
-        line.put(name(prefix, "meanMs"), none ? Double.NaN : total.getMean() / 1e6);
-        line.put(name(prefix, "latencies"), total.getTotalCount());
+        line.put(name(prefix, "p50Ms"), percentileMs(50))
+                .put(name(prefix, "p90Ms"), percentileMs(90))
+                .put(name(prefix, "p99Ms"), percentileMs(99))
+                .put(name(prefix, "p999Ms"), percentileMs(99.9))
+                .put(name(prefix, "p9999Ms"), percentileMs(99.99))
+                .put(name(prefix, "maxMs"), percentileMs(100))
+                .put(name(prefix, "meanMs"), count() == 0 ? Double.NaN : total.getMean() / 1e6)
+                .put(name(prefix, "latencies"), count());
     }
-
-    private record Point(String name, double percent) {}
-
-    private static final List<Point> POINTS = List.of(
-            new Point("p50Ms", 50),
-            new Point("p90Ms", 90),
-            new Point("p99Ms", 99),
-            new Point("p999Ms", 99.9),
-            new Point("p9999Ms", 99.99),
-            new Point("maxMs", 100));
 
     private static String name(String prefix, String name) {
         return prefix.isEmpty() ? name : prefix + Character.toUpperCase(name.charAt(0)) + name.substring(1);

@@ -1,7 +1,6 @@
 package io.braid.perf.measure;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -17,14 +16,9 @@ public final class PageCache {
 
     /** Flushes the files under a directory and evicts them from the page cache, except for mapped pages. */
     public static void evict(Path directory) throws IOException, InterruptedException {
-        ProcessBuilder command = new ProcessBuilder("sh", "-c", EVICT, "evict").redirectErrorStream(true);
-        LiveDirectory.files(directory).keySet().forEach(file -> command.command()
-                .add(file.toString()));
-        Process process = command.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException("cannot evict the files in " + directory + " from the page cache: " + said.strip());
-        }
+        List<Path> files = List.copyOf(LiveDirectory.files(directory).keySet());
+        Commands.run(Driver.FOREVER, "sh", "-c", EVICT, "evict", files)
+                .orThrow("cannot evict the files in " + directory + " from the page cache");
     }
 
     /** Returns the bytes that the processes have read from disk since they started. */

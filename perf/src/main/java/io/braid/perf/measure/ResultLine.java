@@ -62,34 +62,12 @@ public class ResultLine {
         return members.get(name) instanceof Number number ? number.doubleValue() : Double.NaN;
     }
 
-    /** Sets a field. An existing field keeps its position. */
-    public ResultLine put(String name, String value) {
-        members.put(name, value);
-        return this;
-    }
-
-    public ResultLine put(String name, long value) {
-        members.put(name, value);
-        return this;
-    }
-
     /**
-     * Sets a number, written with at least three decimals and four significant digits. NaN and infinity are written as
-     * null.
+     * Sets a field to a string, a number, a boolean or a list of them. An existing field keeps its position. A double is
+     * written with at least three decimals and four significant digits, or as null if it is not finite.
      */
-    public ResultLine put(String name, double value) {
+    public ResultLine put(String name, Object value) {
         members.put(name, value);
-        return this;
-    }
-
-    public ResultLine put(String name, boolean value) {
-        members.put(name, value);
-        return this;
-    }
-
-    /** Sets a list of String, Long, Integer, Double or Boolean. */
-    public ResultLine put(String name, List<?> values) {
-        members.put(name, List.copyOf(values));
         return this;
     }
 

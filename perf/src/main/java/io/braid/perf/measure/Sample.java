@@ -24,6 +24,12 @@ public record Sample(double median, double min, double max, int count) {
         return Optional.of(new Sample(median, sorted[0], sorted[sorted.length - 1], sorted.length));
     }
 
+    /** Returns the nearest-rank percentile of sorted values, or NaN if there are none. */
+    public static double percentile(double[] ascending, double percent) {
+        int rank = (int) Math.ceil(percent / 100 * ascending.length);
+        return ascending.length == 0 ? Double.NaN : ascending[Math.max(0, rank - 1)];
+    }
+
     /** Returns whether the two ranges overlap. */
     public boolean overlaps(Sample other) {
         return min <= other.max && other.min <= max;

@@ -15,20 +15,11 @@ public final class UsageWindow {
     private static final double GB = 1e9;
 
     private final List<Long> pids;
-    private final long startedNs = System.nanoTime();
-    private final double brokerBefore;
-    private final double clientBefore;
-    private final double machineBefore;
-    private final long allocatedBefore;
-    private final long gcMsBefore;
+    private final Usage before;
 
     private UsageWindow(List<Long> pids) {
         this.pids = List.copyOf(pids);
-        brokerBefore = ProcessStats.cpuSeconds(pids);
-        clientBefore = clientCpuSeconds();
-        machineBefore = ProcessStats.machineCpuSeconds();
-        allocatedBefore = allocatedBytes();
-        gcMsBefore = gcMs();
+        before = counters();
     }
 
     /**
@@ -42,11 +33,14 @@ public final class UsageWindow {
 
     /** Returns the usage since the start. */
     public Usage stop() {
-        double seconds = (System.nanoTime() - startedNs) / 1e9;
-        double broker = pids.isEmpty() ? Double.NaN : ProcessStats.cpuSeconds(pids) - brokerBefore;
-        double client = clientCpuSeconds() - clientBefore;
-        double machine = ProcessStats.machineCpuSeconds() - machineBefore;
-        return new Usage(seconds, broker, client, machine, allocatedBytes() - allocatedBefore, gcMs() - gcMsBefore);
+        return counters().plus(-1, before);
+    }
+
+    private Usage counters() {
+        double seconds = System.nanoTime() / 1e9;
+        double broker = pids.isEmpty() ? Double.NaN : ProcessStats.cpuSeconds(pids);
+        return new Usage(
+                seconds, broker, clientCpuSeconds(), ProcessStats.machineCpuSeconds(), allocatedBytes(), gcMs());
     }
 
     /**
@@ -72,13 +66,17 @@ public final class UsageWindow {
 
         /** Returns the total of two intervals. */
         public Usage plus(Usage other) {
+            return plus(1, other);
+        }
+
+        private Usage plus(int sign, Usage other) {
             return new Usage(
-                    seconds + other.seconds,
-                    brokerCpuSeconds + other.brokerCpuSeconds,
-                    clientCpuSeconds + other.clientCpuSeconds,
-                    machineCpuSeconds + other.machineCpuSeconds,
-                    clientAllocatedBytes + other.clientAllocatedBytes,
-                    clientGcMs + other.clientGcMs);
+                    seconds + sign * other.seconds,
+                    brokerCpuSeconds + sign * other.brokerCpuSeconds,
+                    clientCpuSeconds + sign * other.clientCpuSeconds,
+                    machineCpuSeconds + sign * other.machineCpuSeconds,
+                    clientAllocatedBytes + sign * other.clientAllocatedBytes,
+                    clientGcMs + sign * other.clientGcMs);
         }
 
         /**

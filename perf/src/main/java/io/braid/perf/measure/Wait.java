@@ -1,40 +1,66 @@
 package io.braid.perf.measure;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
 /** Polls conditions. An interrupt ends a wait with Kafka's {@link InterruptException}. Stateless; blocks. */
 public final class Wait {
     @FunctionalInterface
-    public interface Condition<E extends Exception> {
-        boolean holds() throws E, InterruptedException;
+    public interface Attempt<T, E extends Exception> {
+        T run() throws E, InterruptedException;
     }
 
     private Wait() {}
 
-    /** Checks the condition at least once, and returns false on timeout. */
-    public static <E extends Exception> boolean until(Duration timeout, long pollMs, Condition<E> condition) throws E {
+    /** Repeats an attempt until its result is accepted or the timeout expires, and returns the last result. */
+    public static <T, E extends Exception> T forResult(
+            Duration timeout, long pollMs, Attempt<T, E> attempt, Predicate<T> accepted) throws E {
         long startedNs = System.nanoTime();
         try {
-            while (!condition.holds()) {
-                if (System.nanoTime() - startedNs >= timeout.toNanos()) {
-                    return false;
-                }
+            T result = attempt.run();
+            while (!accepted.test(result) && System.nanoTime() - startedNs < timeout.toNanos()) {
                 Thread.sleep(pollMs);
+                result = attempt.run();
             }
-            return true;
+            return result;
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }
     }
 
+    /** Checks the condition at least once, and returns false on timeout. */
+    public static <E extends Exception> boolean until(Duration timeout, long pollMs, Attempt<Boolean, E> condition)
+            throws E {
+        return forResult(timeout, pollMs, condition, holds -> holds);
+    }
+
     /** Like {@link #until}, but reports the problem as a {@link TimeoutException}. */
     public static <E extends Exception> void orFail(
-            String problem, Duration timeout, long pollMs, Condition<E> condition) throws E {
+            String problem, Duration timeout, long pollMs, Attempt<Boolean, E> condition) throws E {
         if (!until(timeout, pollMs, condition)) {
             throw new TimeoutException(problem + " after " + timeout.toSeconds() + " s");
+        }
+    }
+
+    /** Repeats a request while it throws a {@link KafkaException}. Throws the last one on timeout. */
+    public static void retry(Duration timeout, long pauseMs, Runnable request) {
+        Optional<KafkaException> failure = forResult(timeout, pauseMs, () -> failureOf(request), Optional::isEmpty);
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    private static Optional<KafkaException> failureOf(Runnable request) {
+        try {
+            request.run();
+            return Optional.empty();
+        } catch (KafkaException e) {
+            return Optional.of(e);
         }
     }
 

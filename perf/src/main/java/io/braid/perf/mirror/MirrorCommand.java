@@ -12,7 +12,6 @@ import io.braid.perf.measure.Range;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendFailures;
-import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Testbed;
 import java.nio.file.Path;
@@ -100,11 +99,19 @@ public final class MirrorCommand extends Benchmark {
         Admin admin = target.adminClient();
         List<Long> pids = new ArrayList<>(target.pids());
         if (copier.equals("link")) {
-            List<String> words =
-                    List.of("mirror", "create", "perf", "--from", source, "--bootstrap", target.bootstrap());
-            BraidNodes.run(Duration.ofMinutes(1), words).orThrow("cannot create the link");
+            target.braid(
+                            Duration.ofMinutes(1),
+                            "mirror",
+                            "create",
+                            "perf",
+                            "--from",
+                            source,
+                            "--bootstrap",
+                            target.bootstrap())
+                    .orThrow("cannot create the link");
         } else {
-            Process worker = MirrorMaker.start(kafkaHome, target.directory(), source, target.bootstrap(), compression);
+            Process worker =
+                    MirrorMaker.start(kafkaHome, target.setup().directory(), source, target.bootstrap(), compression);
             defer(() -> worker.destroyForcibly().onExit().join());
             pids.add(worker.pid());
         }

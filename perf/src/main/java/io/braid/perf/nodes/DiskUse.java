@@ -6,9 +6,7 @@ import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Measures the disk usage of a directory. Reports allocated blocks as well as file sizes, because both brokers create
@@ -21,21 +19,14 @@ public final class DiskUse {
 
     /** Adds {@code diskBytes} (allocated blocks), {@code apparentBytes} (file sizes) and {@code files}. */
     public static void putInto(ResultLine line, Path directory) throws IOException, InterruptedException {
-        line.put("diskBytes", du(directory))
-                .put("apparentBytes", du(directory, "--apparent-size"))
+        line.put("diskBytes", bytes(directory))
+                .put("apparentBytes", bytes(directory, "--apparent-size"))
                 .put("files", LiveDirectory.files(directory).size());
     }
 
-    /** Returns the size of the allocated blocks. */
-    public static long bytes(Path directory) throws IOException, InterruptedException {
-        return du(directory);
-    }
-
-    private static long du(Path directory, String... more) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("du", "-s", "--block-size=1"));
-        command.addAll(List.of(more));
-        command.add(directory.toString());
-        Commands.Outcome outcome = Commands.run(LIMIT, command, Map.of());
+    /** Returns the size of the allocated blocks, unless further options of du select another size. */
+    public static long bytes(Path directory, String... more) throws IOException, InterruptedException {
+        Commands.Outcome outcome = Commands.run(LIMIT, "du", "-s", "--block-size=1", List.of(more), directory);
         // The total follows any warnings about files that the node deleted during the scan.
         String first = outcome.output()
                 .substring(outcome.output().lastIndexOf('\n') + 1)

@@ -5,13 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Creates local Apache Kafka clusters in KRaft mode for comparison. Each node is a broker and a controller, and uses
@@ -25,30 +24,17 @@ public final class KafkaNodes {
     private KafkaNodes() {}
 
     /**
-     * The settings of a cluster.
-     *
-     * @param home a Kafka distribution or a directory of its jars
-     * @param directory the directory for data and logs
-     * @param heap the heap size per node, in -Xmx syntax
-     * @param settings the configuration overrides of every node
-     */
-    public record Setup(Path home, Path directory, int nodes, String heap, Map<String, String> settings) {
-        public Setup {
-            settings = Map.copyOf(settings);
-        }
-    }
-
-    /**
      * Creates and formats a cluster on free ports without starting it.
      *
      * @throws IOException if the jars are missing or the storage tool fails
      */
-    public static LocalCluster cluster(Setup setup) throws IOException, InterruptedException {
+    public static LocalCluster cluster(NodeSetup setup) throws IOException, InterruptedException {
         Ports ports = Ports.free(setup.nodes());
-        String voters = IntStream.rangeClosed(1, setup.nodes())
-                .mapToObj(id -> id + "@127.0.0.1:" + ports.of(id, Ports.CONTROLLER))
+        String voters = setup.ids().stream()
+                .map(id -> id + "@" + ports.address(id, Ports.CONTROLLER))
                 .collect(Collectors.joining(","));
-        LocalCluster cluster = cluster(setup, ports, node -> "127.0.0.1", Map.of("controller.quorum.voters", voters));
+        LocalCluster cluster =
+                cluster(setup, ports, node -> BraidNodes.LOOPBACK, Map.of("controller.quorum.voters", voters));
         for (int node = 1; node <= setup.nodes(); node++) {
             format(setup, node, List.of());
         }
@@ -61,28 +47,21 @@ public final class KafkaNodes {
      * @param host the bind address of a node's listeners; nodes always advertise 127.0.0.1
      * @throws IOException if the jars are missing
      */
-    public static LocalCluster withDynamicQuorum(Setup setup, Ports ports, IntFunction<String> host)
-            throws IOException {
-        String controllers = IntStream.rangeClosed(1, setup.nodes())
-                .mapToObj(id -> "127.0.0.1:" + ports.of(id, Ports.CONTROLLER))
-                .collect(Collectors.joining(","));
-        return cluster(
-                setup,
-                ports,
-                host,
-                Map.of(
-                        "controller.quorum.bootstrap.servers",
-                        controllers,
-                        "controller.quorum.auto.join.enable",
-                        "true"));
+    public static LocalCluster withDynamicQuorum(NodeSetup setup, IntFunction<String> host) throws IOException {
+        Ports ports = Ports.free(setup.nodes());
+        Map<String, String> quorum = Map.of(
+                "controller.quorum.bootstrap.servers",
+                ports.addresses(setup.ids(), Ports.CONTROLLER),
+                "controller.quorum.auto.join.enable",
+                "true");
+        return cluster(setup, ports, host, quorum);
     }
 
-    private static LocalCluster cluster(Setup setup, Ports ports, IntFunction<String> host, Map<String, String> quorum)
-            throws IOException {
-        Path directory = setup.directory();
-        Files.createDirectories(directory);
+    private static LocalCluster cluster(
+            NodeSetup setup, Ports ports, IntFunction<String> host, Map<String, String> quorum) throws IOException {
+        Path logging = Files.createDirectories(setup.directory()).resolve("log4j2.properties");
         Files.writeString(
-                directory.resolve("log4j2.properties"),
+                logging,
                 """
                 rootLogger.level=info
                 rootLogger.appenderRef.out.ref=out
@@ -91,24 +70,16 @@ public final class KafkaNodes {
                 appender.out.layout.type=PatternLayout
                 appender.out.layout.pattern=%d %p %c %m%n
                 """);
-        Map<Integer, NodeProcess> nodes = new LinkedHashMap<>();
-        for (int node = 1; node <= setup.nodes(); node++) {
-            Path properties = properties(setup, node);
-            Files.writeString(properties, text(setup, ports, node, host.apply(node), quorum));
-            nodes.put(
-                    node,
-                    new NodeProcess(
-                            command(
-                                    setup.home(),
-                                    setup.heap(),
-                                    "-Dlog4j2.configurationFile=" + directory.resolve("log4j2.properties"),
-                                    "kafka.Kafka",
-                                    properties.toString()),
-                            Map.of(),
-                            LocalCluster.log(directory, node),
-                            "Kafka Server started"));
+        for (int node : setup.ids()) {
+            Files.writeString(properties(setup, node), text(setup, ports, node, host.apply(node), quorum));
         }
-        return new LocalCluster(directory, ports, STOP, nodes);
+        List<String> server =
+                command(setup.installation(), setup.heap(), "-Dlog4j2.configurationFile=" + logging, "kafka.Kafka");
+        return new LocalCluster(setup, ports, STOP, node -> {
+            List<String> command = Commands.words(server, properties(setup, node));
+            return new NodeProcess(
+                    command, Map.of(), LocalCluster.log(setup.directory(), node), "Kafka Server started");
+        });
     }
 
     /**
@@ -117,23 +88,13 @@ public final class KafkaNodes {
      * @param more additional arguments for the storage tool
      * @throws IOException if the storage tool fails
      */
-    public static void format(Setup setup, int node, List<String> more) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Commands.JAVA,
-                "-Xmx256m",
-                "-cp",
-                classPath(setup.home()),
-                "kafka.tools.StorageTool",
-                "format",
-                "-t",
-                CLUSTER_ID,
-                "-c",
-                properties(setup, node).toString()));
-        command.addAll(more);
-        Commands.run(FORMAT, command, Map.of()).orThrow("cannot format Kafka's storage");
+    public static void format(NodeSetup setup, int node, List<String> more) throws IOException, InterruptedException {
+        List<String> tool = List.of("-Xmx256m", "-cp", classPath(setup.installation()), "kafka.tools.StorageTool");
+        Commands.run(FORMAT, Commands.JAVA, tool, "format", "-t", CLUSTER_ID, "-c", properties(setup, node), more)
+                .orThrow("cannot format Kafka's storage");
     }
 
-    private static Path properties(Setup setup, int node) {
+    private static Path properties(NodeSetup setup, int node) {
         return setup.directory().resolve("node-" + node + ".properties");
     }
 
@@ -152,7 +113,7 @@ public final class KafkaNodes {
      * @throws IOException if the jars are missing
      */
     public static List<String> command(Path home, String heap, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
+        return Commands.words(
                 Commands.JAVA,
                 "-Xmx" + heap,
                 "-Xms" + heap,
@@ -163,25 +124,20 @@ public final class KafkaNodes {
                 "-XX:+ExplicitGCInvokesConcurrent",
                 "-Djava.awt.headless=true",
                 "-cp",
-                classPath(home)));
-        command.addAll(List.of(arguments));
-        return command;
+                classPath(home),
+                List.of(arguments));
     }
 
-    private static String text(Setup setup, Ports ports, int node, String host, Map<String, String> quorum) {
+    private static String text(NodeSetup setup, Ports ports, int node, String host, Map<String, String> quorum) {
         int replicas = Math.min(3, setup.nodes());
-        int kafka = ports.of(node, Ports.KAFKA);
-        int controller = ports.of(node, Ports.CONTROLLER);
+        Function<String, String> listeners = at -> LocalCluster.CLIENTS + "://" + at + ":" + ports.of(node, Ports.KAFKA)
+                + ",CONTROLLER://" + at + ":" + ports.of(node, Ports.CONTROLLER);
         Map<String, String> all = new LinkedHashMap<>();
         all.put("process.roles", "broker,controller");
         all.put("node.id", Integer.toString(node));
         all.putAll(quorum);
-        all.put(
-                "listeners",
-                LocalCluster.CLIENTS + "://" + host + ":" + kafka + ",CONTROLLER://" + host + ":" + controller);
-        all.put(
-                "advertised.listeners",
-                LocalCluster.CLIENTS + "://127.0.0.1:" + kafka + ",CONTROLLER://127.0.0.1:" + controller);
+        all.put("listeners", listeners.apply(host));
+        all.put("advertised.listeners", listeners.apply(BraidNodes.LOOPBACK));
         all.put("inter.broker.listener.name", LocalCluster.CLIENTS);
         all.put("controller.listener.names", "CONTROLLER");
         all.put("listener.security.protocol.map", LocalCluster.CLIENTS + ":PLAINTEXT");

@@ -1,51 +1,57 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Commands;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** A cluster of local Braid or Apache Kafka processes, created by {@link BraidNodes} or {@link KafkaNodes}. */
-public class LocalCluster implements NodeCluster {
+/** A cluster of local Braid or Apache Kafka processes, created by {@link BraidNodes} or {@link KafkaNodes}. Used by one thread. */
+public class LocalCluster implements AutoCloseable {
     /** The name of the client listener. It uses PLAINTEXT unless the node's settings override the protocol. */
     static final String CLIENTS = "CLIENTS";
 
     /** The name of the optional gateway listener. */
     static final String GATEWAYS = "GATEWAYS";
 
-    private static final Duration START = Duration.ofMinutes(3);
+    public static final Duration START = Duration.ofMinutes(3);
 
-    private final Path directory;
+    private final NodeSetup setup;
     private final Ports ports;
     private final Duration stopTimeout;
-    private final TreeMap<Integer, NodeProcess> nodes;
+    private final Map<Integer, NodeProcess> nodes = new TreeMap<>();
+    private final Map<Integer, List<String>> overrides = new HashMap<>();
 
     /**
-     * @param directory contains a data directory and a log file per node
      * @param stopTimeout the time that a node has to shut down before it is killed
-     * @param nodes the processes by node id, starting at 1
+     * @param process creates the stopped process of a node
      */
-    LocalCluster(Path directory, Ports ports, Duration stopTimeout, Map<Integer, NodeProcess> nodes) {
-        this.directory = directory;
+    LocalCluster(NodeSetup setup, Ports ports, Duration stopTimeout, IntFunction<NodeProcess> process) {
+        this.setup = setup;
         this.ports = ports;
         this.stopTimeout = stopTimeout;
-        this.nodes = new TreeMap<>(nodes);
+        setup.ids().forEach(node -> nodes.put(node, process.apply(node)));
     }
 
     /** Takes over the nodes of another cluster object, which must no longer be used. */
     protected LocalCluster(LocalCluster same) {
-        this(same.directory, same.ports, same.stopTimeout, same.nodes);
+        this(same.setup, same.ports, same.stopTimeout, same.nodes::get);
     }
 
     /** Creates a stopped node of another system, which is ready once it has printed {@code readyText}. */
     public static LocalCluster ofCommand(Path directory, Ports ports, List<String> command, String readyText) {
-        NodeProcess node = new NodeProcess(command, Map.of(), log(directory, 1), readyText);
-        return new LocalCluster(directory, ports, START, Map.of(1, node));
+        NodeSetup setup = new NodeSetup(Path.of(command.get(0)), directory, 1, "", Map.of());
+        return new LocalCluster(
+                setup, ports, START, node -> new NodeProcess(command, Map.of(), log(directory, node), readyText));
     }
 
     /** Returns the data directory of a node under a cluster directory. */
@@ -57,31 +63,25 @@ public class LocalCluster implements NodeCluster {
         return directory.resolve("node-" + node + ".log");
     }
 
-    @Override
     public int size() {
         return nodes.size();
     }
 
-    public Path directory() {
-        return directory;
+    public NodeSetup setup() {
+        return setup;
     }
 
     public Ports ports() {
         return ports;
     }
 
-    @Override
+    /** Returns the client addresses of all nodes. */
     public String bootstrap() {
-        return nodes.keySet().stream()
-                .map(node -> "127.0.0.1:" + ports.of(node, Ports.KAFKA))
-                .collect(Collectors.joining(","));
+        return ports.addresses(setup.ids(), Ports.KAFKA);
     }
 
-    /** Returns the bootstrap addresses of the gateway listeners. */
-    public String gateways() {
-        return nodes.keySet().stream()
-                .map(node -> "127.0.0.1:" + ports.of(node, Ports.GATEWAY))
-                .collect(Collectors.joining(","));
+    public Brokers brokers() {
+        return Brokers.at(bootstrap());
     }
 
     /** Returns the address of a node's client listener. */
@@ -89,28 +89,18 @@ public class LocalCluster implements NodeCluster {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.of(node, Ports.KAFKA));
     }
 
-    /** Returns the {@code host:port} of a node's controller listener. */
-    public String controller(int node) {
-        return "127.0.0.1:" + ports.of(node, Ports.CONTROLLER);
-    }
-
     /** Returns the {@code host:port} of a node's admin listener. */
     public String admin(int node) {
-        return "127.0.0.1:" + ports.of(node, Ports.ADMIN);
+        return ports.address(node, Ports.ADMIN);
     }
 
-    @Override
-    public void start() throws IOException, InterruptedException {
+    /** Starts all nodes that are not running, and waits until they are ready. */
+    public void start() throws IOException {
         start(size(), START);
     }
 
-    /** Like {@link #start(int, Duration)}, with the default timeout. */
-    public void start(int first) throws IOException, InterruptedException {
-        start(first, START);
-    }
-
     /** Starts nodes 1 to {@code first}, which must include all controllers, and waits until they are ready. */
-    public void start(int first, Duration timeout) throws IOException, InterruptedException {
+    public void start(int first, Duration timeout) throws IOException {
         for (int node = 1; node <= first; node++) {
             launch(node);
         }
@@ -120,15 +110,31 @@ public class LocalCluster implements NodeCluster {
     }
 
     /** Like {@link #awaitReady}, but throws on timeout. */
-    public void requireReady(int node, Duration timeout) throws IOException, InterruptedException {
+    public void requireReady(int node, Duration timeout) throws IOException {
         if (!awaitReady(node, timeout)) {
             throw new IOException("node " + node + " did not become ready; see " + log(node));
         }
     }
 
-    @Override
+    /** Starts a node unless it is running. Does not wait. */
     public void launch(int node) throws IOException {
-        launch(node, List.of());
+        nodes.get(node).launch(overrides.getOrDefault(node, List.of()));
+    }
+
+    /** Overrides the configuration of a Braid node for all later starts. Replaces its earlier overrides. */
+    public void configure(int node, Map<String, String> settings) {
+        overrides.put(node, setOptions(settings));
+    }
+
+    static List<String> setOptions(Map<String, String> settings) {
+        List<String> options = new ArrayList<>();
+        settings.forEach((key, value) -> options.addAll(List.of("--set", key + "=" + value)));
+        return options;
+    }
+
+    /** Runs a command of this cluster's {@code bin/braid}, given as {@link Commands#words}, to completion. */
+    public Commands.Outcome braid(Duration timeout, Object... words) throws IOException, InterruptedException {
+        return Commands.run(timeout, "env", "BRAID_BUILD=off", setup.installation(), Commands.words(words));
     }
 
     /** Returns the command line that starts a node. */
@@ -141,23 +147,18 @@ public class LocalCluster implements NodeCluster {
         nodes.get(node).appendToEnvironment(name, word);
     }
 
-    /** Starts a node with additional command-line arguments. */
-    public void launch(int node, List<String> more) throws IOException {
-        nodes.get(node).launch(more);
-    }
-
-    @Override
-    public boolean awaitReady(int node, Duration timeout) throws InterruptedException {
+    /** Waits until a node is ready. Returns false if it exits or the timeout expires. */
+    public boolean awaitReady(int node, Duration timeout) {
         return nodes.get(node).awaitReady(timeout);
     }
 
-    @Override
+    /** Sends SIGTERM and waits for the process to exit. Kills it if the shutdown times out. */
     public void stop(int node) throws IOException, InterruptedException {
         nodes.get(node).terminate(stopTimeout);
     }
 
     /** Sends SIGKILL and waits for the process to exit. */
-    public void kill(int node) throws InterruptedException {
+    public void kill(int node) {
         nodes.get(node).kill();
     }
 
@@ -198,16 +199,15 @@ public class LocalCluster implements NodeCluster {
     }
 
     public Path data(int node) {
-        return data(directory, node);
+        return data(setup.directory(), node);
     }
 
     /** Returns the file with the standard output and standard error of all runs of a node. */
     public Path log(int node) {
-        return log(directory, node);
+        return log(setup.directory(), node);
     }
 
     /** Describes the nodes that exited unexpectedly, reporting each exit once. Any thread may call this. */
-    @Override
     public List<String> unexpectedExits() {
         return nodes.entrySet().stream()
                 .flatMap(node -> node.getValue().takeUnexpectedExits().stream()
@@ -219,18 +219,6 @@ public class LocalCluster implements NodeCluster {
     /** Kills the running nodes and keeps their data. */
     @Override
     public void close() {
-        nodes.values().forEach(node -> {
-            try {
-                node.kill();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
-    }
-
-    /** Registers a shutdown hook that kills the nodes when this JVM exits, and returns this cluster. */
-    public LocalCluster killOnExit() {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
-        return this;
+        nodes.values().forEach(NodeProcess::kill);
     }
 }

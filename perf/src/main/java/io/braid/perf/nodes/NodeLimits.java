@@ -1,6 +1,7 @@
 package io.braid.perf.nodes;
 
 import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.ProcFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -37,21 +38,17 @@ public final class NodeLimits implements AutoCloseable {
         return seen;
     }
 
-    void sample() {
+    synchronized void sample() {
         long now = pid.getAsLong();
         if (now < 0) {
             return;
         }
-        Path proc = Path.of("/proc", Long.toString(now));
-        try (Stream<Path> descriptors = Files.list(proc.resolve("fd"));
-                Stream<String> maps = Files.lines(proc.resolve("maps"), StandardCharsets.ISO_8859_1)) {
-            long fds = descriptors.count();
+        try (Stream<String> maps = Files.lines(ProcFiles.of(now, "maps"), StandardCharsets.ISO_8859_1)) {
+            long fds = ProcFiles.entries(ProcFiles.of(now, "fd")).size();
             long mapped = maps.count();
-            long fdLimit = openFiles(Files.readString(proc.resolve("limits")));
+            long fdLimit = openFiles(Files.readString(ProcFiles.of(now, "limits")));
             long mapLimit = Long.parseLong(Files.readAllLines(MAP_LIMIT).get(0).trim());
-            synchronized (this) {
-                seen = new Seen(Math.max(seen.mostFds(), fds), fdLimit, Math.max(seen.mostMaps(), mapped), mapLimit);
-            }
+            seen = new Seen(Math.max(seen.mostFds(), fds), fdLimit, Math.max(seen.mostMaps(), mapped), mapLimit);
         } catch (IOException | java.io.UncheckedIOException e) {
             // The process has exited; keep the previous values.
         }

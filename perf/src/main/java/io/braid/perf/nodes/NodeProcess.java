@@ -1,6 +1,7 @@
 package io.braid.perf.nodes;
 
 import io.braid.perf.measure.Commands;
+import io.braid.perf.measure.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,9 +53,7 @@ final class NodeProcess {
             return;
         }
         recordUnexpectedExit();
-        List<String> all = new ArrayList<>(command);
-        all.addAll(more);
-        ProcessBuilder builder = new ProcessBuilder(all);
+        ProcessBuilder builder = new ProcessBuilder(Commands.words(command, more));
         builder.environment().putAll(environment);
         logSeen = Files.exists(log) ? Files.size(log) : 0;
         ready = false;
@@ -102,10 +101,10 @@ final class NodeProcess {
         return process == null || process.isAlive() ? -1 : process.exitValue();
     }
 
-    void kill() throws InterruptedException {
+    void kill() {
         if (process != null) {
             unwanted();
-            process.destroyForcibly().waitFor();
+            process.destroyForcibly().onExit().join();
         }
     }
 
@@ -140,15 +139,8 @@ final class NodeProcess {
         }
     }
 
-    boolean awaitReady(Duration timeout) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        while (System.nanoTime() < deadlineNs && runs()) {
-            if (ready()) {
-                return true;
-            }
-            Thread.sleep(20);
-        }
-        return false;
+    boolean awaitReady(Duration timeout) {
+        return Wait.until(timeout, 20, () -> !runs() || ready()) && runs();
     }
 
     /** Searches new output for the ready text. Reads overlap, because the text may span two of them. */
@@ -176,6 +168,6 @@ final class NodeProcess {
     }
 
     private void signal(String name) throws IOException, InterruptedException {
-        Commands.run(Duration.ofSeconds(10), List.of("kill", "-" + name, Long.toString(process.pid())), Map.of());
+        Commands.run(Duration.ofSeconds(10), "kill", "-" + name, process.pid());
     }
 }

@@ -1,11 +1,9 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,25 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 
-/** Runs {@code braid perf} in a separate process, so that workloads do not share JIT profiles. Stateless; blocks. */
-public final class PerfProcess {
+/**
+ * Runs {@code braid perf} in a separate process, so that workloads do not share JIT profiles. Stateless; blocks.
+ *
+ * @param heap the heap size of the process
+ * @param progress receives the standard error of the process
+ */
+public record PerfProcess(Path braid, String heap, PrintWriter progress) {
     private static final Duration LIMIT = Duration.ofMinutes(40);
-
-    private final Path braid;
-    private final String heap;
-    private final PrintWriter progress;
-
-    /**
-     * @param heap the heap size of the process
-     * @param progress receives the standard error of the process
-     */
-    public PerfProcess(Path braid, String heap, PrintWriter progress) {
-        this.braid = braid;
-        this.heap = heap;
-        this.progress = progress;
-    }
 
     /**
      * The outcome of a run.
@@ -45,9 +33,7 @@ public final class PerfProcess {
 
     /** Runs a command to completion, killing it after 40 minutes. */
     public Outcome run(List<String> arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(braid.toString(), "perf"));
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command);
+        ProcessBuilder builder = new ProcessBuilder(Commands.words(braid, "perf", arguments));
         builder.environment().put("BRAID_BUILD", "off");
         builder.environment().put("BRAID_HEAP", heap);
         builder.environment()
@@ -62,16 +48,13 @@ public final class PerfProcess {
             AtomicReference<String> last = new AtomicReference<>("nothing");
             List<Map<String, Object>> lines = new ArrayList<>();
             Driver readers = new Driver();
-            readers.start(
-                    "tool-results",
-                    () -> forEachLine(process.getInputStream(), line -> {
-                        if (line.startsWith("{")) {
-                            lines.add(ResultLine.parse(line));
-                        }
-                    }));
+            readers.start("tool-results", () -> process.inputReader(StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("{"))
+                    .forEach(line -> lines.add(ResultLine.parse(line))));
             readers.start(
                     "tool-errors",
-                    () -> forEachLine(process.getErrorStream(), line -> {
+                    () -> process.errorReader(StandardCharsets.UTF_8).lines().forEach(line -> {
                         last.set(line);
                         progress.println("  " + line);
                         progress.flush();
@@ -86,12 +69,6 @@ public final class PerfProcess {
         } finally {
             Runtime.getRuntime().removeShutdownHook(hook);
             process.destroyForcibly();
-        }
-    }
-
-    private static void forEachLine(InputStream stream, Consumer<String> action) throws IOException {
-        try (BufferedReader in = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
-            in.lines().forEach(action);
         }
     }
 }

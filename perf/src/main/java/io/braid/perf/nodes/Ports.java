@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.util.Collection;
+import java.util.stream.Collectors;
 
 /**
  * The ports of local nodes. Node I uses {@code base + 10 * I} for clients, plus 1 for the controller, 2 for Raft, 3 for
@@ -28,6 +30,16 @@ public record Ports(int base) {
 
     public int of(int node, int kind) {
         return base + 10 * node + kind;
+    }
+
+    /** Returns the {@code host:port} that a node advertises for a listener. */
+    public String address(int node, int kind) {
+        return "127.0.0.1:" + of(node, kind);
+    }
+
+    /** Returns the comma-separated addresses of several nodes. */
+    public String addresses(Collection<Integer> nodes, int kind) {
+        return nodes.stream().map(node -> address(node, kind)).collect(Collectors.joining(","));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.ProcFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -35,13 +36,7 @@ public final class SocketOwners {
     /** Returns the candidate that owns a socket, given the ports as the owner sees them. */
     public static <T> Optional<T> find(int localPort, int remotePort, Stream<T> candidates, ToLongFunction<T> pid) {
         Set<String> sockets = new HashSet<>();
-        for (Path table : TABLES) {
-            try {
-                sockets.addAll(inodes(Files.readAllLines(table), localPort, remotePort));
-            } catch (IOException e) {
-                // This system has no such table.
-            }
-        }
+        TABLES.forEach(table -> sockets.addAll(inodes(ProcFiles.lines(table), localPort, remotePort)));
         return candidates
                 .filter(one -> !sockets.isEmpty() && holds(pid.applyAsLong(one), sockets))
                 .findFirst();
@@ -59,7 +54,7 @@ public final class SocketOwners {
     }
 
     private static boolean holds(long pid, Set<String> sockets) {
-        try (Stream<Path> descriptors = Files.list(Path.of("/proc", Long.toString(pid), "fd"))) {
+        try (Stream<Path> descriptors = Files.list(ProcFiles.of(pid, "fd"))) {
             return descriptors.anyMatch(descriptor -> pointsTo(descriptor, sockets));
         } catch (IOException | UncheckedIOException e) {
             return false; // The process has exited or belongs to another user.

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -21,19 +20,22 @@ public final class Testbed extends LocalCluster {
 
     public Testbed(LocalCluster nodes) {
         super(nodes);
-        IntStream.rangeClosed(1, size()).forEach(node -> own(data(node)));
-        killOnExit();
+        nodes.setup().ids().forEach(node -> owned.add(nodes.data(node)));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
     }
 
     public static Testbed braid(Path directory, int nodes, String heap, Map<String, String> settings)
             throws IOException {
-        return new Testbed(
-                BraidNodes.cluster(new BraidNodes.Setup(BraidNodes.command(), directory, nodes, heap, settings)));
+        return braid(new NodeSetup(BraidNodes.command(), directory, nodes, heap, settings));
+    }
+
+    public static Testbed braid(NodeSetup setup) throws IOException {
+        return new Testbed(BraidNodes.cluster(setup, BraidNodes.Binding.WITHOUT_GATEWAYS));
     }
 
     public static Testbed kafka(Path home, Path directory, int nodes, String heap, Map<String, String> settings)
             throws IOException, InterruptedException {
-        return new Testbed(KafkaNodes.cluster(new KafkaNodes.Setup(home, directory, nodes, heap, settings)));
+        return new Testbed(KafkaNodes.cluster(new NodeSetup(home, directory, nodes, heap, settings)));
     }
 
     public Testbed keepData(boolean keep) {

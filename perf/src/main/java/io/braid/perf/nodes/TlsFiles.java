@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -58,12 +57,9 @@ public record TlsFiles(Path keys, Path certificate, Path client) {
     }
 
     private static void keytool(Path keys, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
-        command.addAll(List.of(arguments));
-        command.addAll(List.of(
-                "-alias", "node", "-storetype", "PKCS12", "-keystore", keys.toString(), "-storepass", PASSWORD));
-        Commands.run(LIMIT, command, Map.of()).orThrow("cannot generate a certificate");
+        Path keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");
+        List<?> store = List.of("-alias", "node", "-storetype", "PKCS12", "-keystore", keys, "-storepass", PASSWORD);
+        Commands.run(LIMIT, keytool, List.of(arguments), store).orThrow("cannot generate a certificate");
     }
 
     /** Returns the settings that enable TLS 1.3 on the client listener of a Braid or Apache Kafka node. */

@@ -1,11 +1,11 @@
 package io.braid.perf.routing;
 
+import io.braid.perf.measure.Named;
 import java.io.IOException;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** The method used to change leaders. */
-enum LeaderChangeKind {
+enum LeaderChangeKind implements Named {
     /** Elects a new leader for one shard after another while all nodes keep running. */
     ELECT(500),
     /** Stops and restarts the nodes in turn. */
@@ -13,19 +13,11 @@ enum LeaderChangeKind {
     /** Kills and restarts the nodes in turn. */
     KILL(10_000);
 
-    private final long aroundMs;
+    /** The time before and after a leader change in which delays are attributed to that change. */
+    final long aroundMs;
 
     LeaderChangeKind(long aroundMs) {
         this.aroundMs = aroundMs;
-    }
-
-    /** Returns how long before and after a leader change delays are attributed to that change. */
-    long aroundMs() {
-        return aroundMs;
-    }
-
-    String text() {
-        return name().toLowerCase(Locale.ROOT);
     }
 
     /**
@@ -51,9 +43,9 @@ enum LeaderChangeKind {
             } else {
                 int node = 1 + turn % RoutingCluster.NODES;
                 if (this == STOP) {
-                    cluster.stop(node);
+                    cluster.nodes.stop(node);
                 } else {
-                    cluster.kill(node);
+                    cluster.nodes.kill(node);
                 }
                 TimeUnit.MILLISECONDS.sleep(pauseMs);
                 cluster.restart(node);

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,20 +22,13 @@ final class RoleLog {
 
     private RoleLog() {}
 
-    private record Epoch(int shard, int leaderEpoch) implements Comparable<Epoch> {
-        @Override
-        public int compareTo(Epoch other) {
-            int byShard = Integer.compare(shard, other.shard);
-            return byShard != 0 ? byShard : Integer.compare(leaderEpoch, other.leaderEpoch);
-        }
-    }
-
     /** A shard's new leader, as logged by the first broker that applied the change. */
     record Role(int shard, int leaderEpoch, int leader, long appliedMs) {}
 
     /** Returns the leader changes ordered by shard and epoch, except those that leave a shard leaderless. */
     static Collection<Role> read(List<Path> logs) throws IOException {
-        Map<Epoch, Role> first = new TreeMap<>();
+        Map<Role, Role> first =
+                new TreeMap<>(Comparator.comparingInt(Role::shard).thenComparingInt(Role::leaderEpoch));
         for (Path log : logs) {
             for (String line : Files.readAllLines(log)) {
                 Matcher matcher = LINE.matcher(line);
@@ -44,10 +38,7 @@ final class RoleLog {
                             Integer.parseInt(matcher.group(4)),
                             Integer.parseInt(matcher.group(3)),
                             OffsetDateTime.parse(matcher.group(1)).toInstant().toEpochMilli());
-                    first.merge(
-                            new Epoch(role.shard(), role.leaderEpoch()),
-                            role,
-                            (known, other) -> other.appliedMs() < known.appliedMs() ? other : known);
+                    first.merge(role, role, (known, other) -> other.appliedMs() < known.appliedMs() ? other : known);
                 }
             }
         }

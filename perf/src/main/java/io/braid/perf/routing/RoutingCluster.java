@@ -11,14 +11,13 @@ import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeSetup;
 import io.braid.perf.nodes.Ports;
 import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,51 +33,41 @@ import org.apache.kafka.common.errors.ElectionNotNeededException;
 /** A three-broker cluster with one topic whose leaders are changed on demand. Owned by one thread; blocks. */
 final class RoutingCluster implements AutoCloseable {
     static final int NODES = 3;
+    private static final List<Integer> BROKERS = List.of(1, 2, 3);
     private static final int CONTROLLER = NODES + 1;
-    private static final Duration START = Duration.ofMinutes(3);
     private static final long CALL_SECONDS = 30;
     private static final Duration COMMAND = Duration.ofMinutes(1);
 
-    private final LocalCluster nodes;
-    private final int partitions;
-
-    /** Whether a fourth node is the only controller, so that it can fail independently. */
-    private final boolean separateController;
+    final Testbed nodes;
 
     private Admin admin;
-    private LoadTopics topics;
+
+    private final LoadTopics topics;
     private Map<Integer, List<Integer>> partitionsByShard = Map.of();
 
+    /** @param separateController whether a fourth node is the only controller, so that it can fail independently */
     RoutingCluster(Path directory, String heap, int partitions, boolean separateController) throws IOException {
-        this.partitions = partitions;
-        this.separateController = separateController;
-        int count = separateController ? CONTROLLER : NODES;
+        topics = new LoadTopics("routing", partitions, partitions, NODES);
         Map<String, String> settings =
                 Map.of("auto.leader.rebalance.enable", "false"); // Leaders must change only on request.
-        var setup = new BraidNodes.Setup(BraidNodes.command(), directory, count, heap, settings);
-        nodes = new Testbed(BraidNodes.withGateways(setup, Ports.free(count)));
+        var setup =
+                new NodeSetup(BraidNodes.command(), directory, separateController ? CONTROLLER : NODES, heap, settings);
+        nodes = new Testbed(BraidNodes.cluster(setup, (node, kind) -> BraidNodes.LOOPBACK));
+        for (int node = 1; separateController && node <= CONTROLLER; node++) {
+            String role = node == CONTROLLER ? "controller" : "broker";
+            nodes.configure(node, BraidNodes.roles(role, nodes.ports(), List.of(CONTROLLER)));
+        }
     }
 
     /** Starts the nodes, creates the topic and determines the shard of each partition. */
-    void start() throws IOException, InterruptedException {
-        for (int node = 1; node <= nodes.size(); node++) {
-            launch(node);
-        }
-        nodes.start(); // Only waits, because the nodes are running.
+    void start() throws IOException {
+        nodes.start();
         admin = Admin.create(Map.of("bootstrap.servers", bootstrap(), "client.id", "braid-perf-admin"));
-        topics = new LoadTopics("routing", partitions, partitions, NODES);
         topics.createReady(admin, Brokers.at(bootstrap()));
         partitionsByShard = partitionsByShard();
     }
 
-    private void launch(int node) throws IOException {
-        String role = "process.roles=" + (node == CONTROLLER ? "controller" : "broker");
-        String voters = "controller.quorum.voters=" + BraidNodes.voters(nodes.ports(), List.of(CONTROLLER));
-        nodes.launch(node, separateController ? List.of("--set", role, "--set", voters) : List.of());
-    }
-
     private Map<Integer, List<Integer>> partitionsByShard() {
-        Map<Integer, List<Integer>> found = new HashMap<>();
         try (EventLoops loops = EventLoops.own();
                 ClusterClient client = ClusterClient.open(
                         ClientConfig.builder(bootstrap()).eventLoops(loops).build())) {
@@ -86,31 +75,23 @@ final class RoutingCluster implements AutoCloseable {
                     .copy()
                     .orTimeout(CALL_SECONDS, TimeUnit.SECONDS)
                     .join();
-            for (int partition = 0; partition < partitions; partition++) {
-                found.computeIfAbsent(placed.shardOf(partition), shard -> new ArrayList<>())
-                        .add(partition);
-            }
+            return IntStream.range(0, topics.partitions()).boxed().collect(Collectors.groupingBy(placed::shardOf));
         }
-        return found;
     }
 
     /** Returns the client addresses of the brokers. */
     String bootstrap() {
-        return IntStream.rangeClosed(1, NODES)
-                .mapToObj(node -> "127.0.0.1:" + nodes.address(node).getPort())
-                .collect(Collectors.joining(","));
+        return nodes.ports().addresses(BROKERS, Ports.KAFKA);
     }
 
     /** Returns the gateway address of the first broker. */
     String gateway() {
-        String all = nodes.gateways();
-        return all.substring(0, all.indexOf(','));
+        return nodes.ports().address(1, Ports.GATEWAY);
     }
 
     /** Returns the total CPU time of the brokers. */
     double cpuSeconds() {
-        return ProcessStats.cpuSeconds(
-                IntStream.rangeClosed(1, NODES).mapToObj(nodes::pid).toList());
+        return ProcessStats.cpuSeconds(BROKERS.stream().map(nodes::pid).toList());
     }
 
     String topic() {
@@ -119,10 +100,8 @@ final class RoutingCluster implements AutoCloseable {
 
     /** Returns the leader changes of the topic's partitions between two wall-clock times. */
     List<LeaderChange> changes(long fromMs, long toMs) throws IOException {
-        List<Path> logs = IntStream.rangeClosed(1, NODES).mapToObj(nodes::log).toList();
-        Collection<RoleLog.Role> roles = RoleLog.read(logs);
         List<LeaderChange> changes = new ArrayList<>();
-        for (RoleLog.Role role : roles) {
+        for (RoleLog.Role role : RoleLog.read(BROKERS.stream().map(nodes::log).toList())) {
             if (role.appliedMs() >= fromMs && role.appliedMs() < toMs) {
                 for (int partition : partitionsByShard.getOrDefault(role.shard(), List.of())) {
                     changes.add(new LeaderChange(partition, role.leaderEpoch(), role.leader(), role.appliedMs()));
@@ -138,14 +117,19 @@ final class RoutingCluster implements AutoCloseable {
      * @param turn selects the node; consecutive values select consecutive nodes
      */
     void prefer(int turn) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of("shards", "move"));
-        partitionsByShard.keySet().forEach(shard -> line.add(Integer.toString(shard)));
         String to = IntStream.range(0, NODES)
                 .mapToObj(i -> Integer.toString(1 + (turn + i) % NODES))
-                .reduce((a, b) -> a + "," + b)
-                .orElseThrow();
-        line.addAll(List.of("--to", to, "--bootstrap", bootstrap()));
-        BraidNodes.run(COMMAND, line).orThrow("cannot move the shards to " + to);
+                .collect(Collectors.joining(","));
+        nodes.braid(
+                        COMMAND,
+                        "shards",
+                        "move",
+                        List.copyOf(partitionsByShard.keySet()),
+                        "--to",
+                        to,
+                        "--bootstrap",
+                        bootstrap())
+                .orThrow("cannot move the shards to " + to);
     }
 
     List<Integer> onePartitionOfEachShard() {
@@ -177,25 +161,13 @@ final class RoutingCluster implements AutoCloseable {
     void killControllerFor(long ms) throws IOException, InterruptedException {
         nodes.kill(CONTROLLER);
         TimeUnit.MILLISECONDS.sleep(ms);
-        launch(CONTROLLER);
-        nodes.requireReady(CONTROLLER, START);
-    }
-
-    /** Sends SIGTERM, so that the node hands over leadership before it exits. */
-    void stop(int node) throws IOException, InterruptedException {
-        nodes.stop(node);
-    }
-
-    /** Sends SIGKILL, so that the controllers must detect the failure. */
-    void kill(int node) throws InterruptedException {
-        nodes.kill(node);
+        nodes.start();
     }
 
     /** Restarts a node and waits until it is in every ISR. */
     void restart(int node) throws IOException, InterruptedException {
-        launch(node);
-        nodes.requireReady(node, START);
-        Wait.orFail("node " + node + " is still not in sync", START, 100, this::allInSync);
+        nodes.start();
+        Wait.orFail("node " + node + " is still not in sync", LocalCluster.START, 100, this::allInSync);
     }
 
     private boolean allInSync() {

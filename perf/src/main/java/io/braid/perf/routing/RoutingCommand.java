@@ -61,11 +61,9 @@ public final class RoutingCommand extends RoutingExperiment {
 
     @Override
     protected void run() throws Exception {
+        List<RoutingMode> known = List.of(RoutingMode.ERROR, RoutingMode.PERIODIC, RoutingMode.WATCH);
         List<RoutingMode> chosen = ways.stream()
-                .map(way -> choose(
-                        way.toLowerCase(Locale.ROOT),
-                        RoutingMode::text,
-                        List.of(RoutingMode.ERROR, RoutingMode.PERIODIC, RoutingMode.WATCH)))
+                .map(way -> choose(way.toLowerCase(Locale.ROOT), RoutingMode::text, known))
                 .toList();
         LeaderChangeKind how =
                 choose(kind.toLowerCase(Locale.ROOT), LeaderChangeKind::text, List.of(LeaderChangeKind.values()));
@@ -102,13 +100,13 @@ public final class RoutingCommand extends RoutingExperiment {
                 long fromMs = System.currentTimeMillis();
                 how.make(cluster, changes, turn, pauseMs);
                 long toMs = System.currentTimeMillis();
-                TimeUnit.MILLISECONDS.sleep(how.aroundMs());
+                TimeUnit.MILLISECONDS.sleep(how.aroundMs);
                 retried.set(Math.round(retries.getAsDouble() - retriesBefore));
                 observed.addAll(cluster.changes(fromMs, toMs));
             });
         }
         RoutingComparison comparison =
-                new RoutingComparison(way, observed, arrivals, sent, how.aroundMs(), retried.get());
+                new RoutingComparison(way, observed, arrivals, sent, how.aroundMs, retried.get());
         ResultLine line =
                 line(rate).put("kind", how.text()).put("intervalMs", way == RoutingMode.PERIODIC ? intervalMs : 0);
         print(comparison.put(line));

@@ -2,6 +2,7 @@ package io.braid.perf.routing;
 
 import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
 import java.util.List;
 
 /**
@@ -36,15 +37,6 @@ record RoutingComparison(
                 .toArray();
     }
 
-    /** Returns the nearest-rank percentile of sorted values, or NaN if there are none. */
-    static double percentile(double[] ascending, double percent) {
-        if (ascending.length == 0) {
-            return Double.NaN;
-        }
-        int rank = (int) Math.ceil(percent / 100 * ascending.length);
-        return ascending[Math.max(0, rank - 1)];
-    }
-
     /**
      * Adds the measurements. {@code stale} is the time from the first broker applying a change until the client's
      * routing table shows it. {@code extra} is, per change, the partition's maximum latency minus the median.
@@ -59,15 +51,15 @@ record RoutingComparison(
                 .put("failedRecords", latencies.failed())
                 .put("records", latencyMs.length);
         percentiles(line, "stale", staleMs());
-        percentiles(line, "extra", extraMs(percentile(latencyMs, 50)));
+        percentiles(line, "extra", extraMs(Sample.percentile(latencyMs, 50)));
         percentiles(line, "latency", latencyMs);
         return line;
     }
 
     private static void percentiles(ResultLine line, String name, double[] ascending) {
-        line.put(name + "P50Ms", percentile(ascending, 50));
-        line.put(name + "P99Ms", percentile(ascending, 99));
-        line.put(name + "MaxMs", percentile(ascending, 100));
+        line.put(name + "P50Ms", Sample.percentile(ascending, 50));
+        line.put(name + "P99Ms", Sample.percentile(ascending, 99));
+        line.put(name + "MaxMs", Sample.percentile(ascending, 100));
     }
 
     /** Returns whether no record failed and, in watch mode, the client saw every change. */

@@ -1,9 +1,9 @@
 package io.braid.perf.routing;
 
-import java.util.Locale;
+import io.braid.perf.measure.Named;
 
 /** How a client finds partition leaders. */
-enum RoutingMode {
+enum RoutingMode implements Named {
     /** As Kafka clients do: refreshes metadata after an error, and otherwise every five minutes. */
     ERROR,
     /** Like {@link #ERROR}, but also refreshes metadata at a short interval. */
@@ -12,11 +12,6 @@ enum RoutingMode {
     WATCH,
     /** Sends every request to one gateway, which forwards it to the leader. */
     GATEWAY;
-
-    /** Returns the name that {@code braid perf routing} uses. */
-    String text() {
-        return name().toLowerCase(Locale.ROOT);
-    }
 
     /** Returns the name that {@code braid perf routing strategies} uses. */
     String strategy() {

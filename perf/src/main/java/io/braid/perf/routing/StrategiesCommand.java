@@ -6,6 +6,7 @@ import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Results;
+import io.braid.perf.measure.Sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,8 +84,8 @@ final class StrategiesCommand extends RoutingExperiment {
             double[] ms = sendDuring(producer, rate, () -> TimeUnit.SECONDS.sleep(seconds))
                     .ascendingMs();
             return line.put("cpuMicrosPerRequest", (cluster.cpuSeconds() - cpuBefore) * 1e6 / Math.max(1, ms.length))
-                    .put("p50Ms", RoutingComparison.percentile(ms, 50))
-                    .put("p99Ms", RoutingComparison.percentile(ms, 99));
+                    .put("p50Ms", Sample.percentile(ms, 50))
+                    .put("p99Ms", Sample.percentile(ms, 99));
         }
     }
 
@@ -115,13 +116,13 @@ final class StrategiesCommand extends RoutingExperiment {
                 LoadProducer.of(builder(strategy, client -> {}).build())) {
             sendDuring(producer, rate, () -> TimeUnit.SECONDS.sleep(1));
             measureEvent("killed", producer, line, () -> {
-                cluster.kill(VICTIM);
+                cluster.nodes.kill(VICTIM);
                 TimeUnit.MILLISECONDS.sleep(OUTAGE_MS);
             });
             cluster.restart(VICTIM);
             cluster.electAll();
             measureEvent("restarted", producer, line, () -> {
-                cluster.stop(VICTIM);
+                cluster.nodes.stop(VICTIM);
                 cluster.restart(VICTIM);
             });
             measureEvent("alone", producer, line, () -> cluster.killControllerFor(OUTAGE_MS));
@@ -132,8 +133,7 @@ final class StrategiesCommand extends RoutingExperiment {
 
     private void measureEvent(String name, LoadProducer producer, ResultLine line, Driver.Task event) throws Exception {
         Acknowledgments sent = sendDuring(producer, rate, event);
-        line.put(name + "Failed", sent.failed())
-                .put(name + "LongestMs", RoutingComparison.percentile(sent.ascendingMs(), 100));
+        line.put(name + "Failed", sent.failed()).put(name + "LongestMs", Sample.percentile(sent.ascendingMs(), 100));
         check(sent.failed() == 0);
     }
 

@@ -1,60 +1,45 @@
 package io.braid.perf.streams;
 
+import io.braid.perf.measure.Commands;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeSetup;
 import io.braid.perf.nodes.Ports;
+import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
+import java.util.Map;
 
 /**
- * A running system under test.
+ * A system under test.
  *
  * @param name its name in result lines
  * @param listener the kind of port that serves streams
  */
-record StreamServer(String name, LocalCluster cluster, Ports ports, int listener) implements AutoCloseable {
-    private static final Duration START = Duration.ofMinutes(3);
+record StreamServer(String name, Testbed cluster, int listener) {
 
-    /** Starts Braid. A release without a stream listener serves records on {@link Ports#ADMIN}. */
-    static StreamServer braid(String name, BraidNodes.Setup setup, int listener)
-            throws IOException, InterruptedException {
-        Ports ports = Ports.free(setup.nodes());
-        LocalCluster cluster = BraidNodes.cluster(setup, ports, node -> "127.0.0.1", node -> "127.0.0.1", node -> "");
-        return new StreamServer(name, cluster.killOnExit(), ports, listener).start();
+    /** Creates Braid nodes. A release without a stream listener serves records on {@link Ports#ADMIN}. */
+    static StreamServer braid(String name, NodeSetup setup, int listener) throws IOException {
+        Testbed cluster = Testbed.braid(setup);
+        if (listener == Ports.STREAM) {
+            setup.ids()
+                    .forEach(node -> cluster.configure(
+                            node, Map.of("stream.listener", cluster.ports().address(node, listener))));
+        }
+        return new StreamServer(name, cluster, listener);
     }
 
-    /** Starts the server of the crate durable-streams, which acknowledges after an fsync or from the page cache. */
-    static StreamServer peer(Path program, Path directory, boolean fsync) throws IOException, InterruptedException {
+    /** Creates the server of the crate durable-streams, which acknowledges after an fsync or from the page cache. */
+    static StreamServer peer(Path program, Path directory, boolean fsync) throws IOException {
         Ports ports = Ports.free(1);
-        List<String> command = List.of(
-                program.toString(),
-                "--host",
-                "127.0.0.1",
-                "--port",
-                Integer.toString(ports.of(1, Ports.ADMIN)),
-                "--data-dir",
-                LocalCluster.data(directory, 1).toString(),
-                "--durability",
-                fsync ? "wal" : "memory");
-        LocalCluster cluster = LocalCluster.ofCommand(directory, ports, command, "listening on");
-        return new StreamServer("peer", cluster.killOnExit(), ports, Ports.ADMIN).start();
-    }
-
-    /** Starts the nodes that are not running. */
-    StreamServer start() throws IOException, InterruptedException {
-        for (int node = 1; node <= cluster.size(); node++) {
-            String setting = "stream.listener=127.0.0.1:" + ports.of(node, listener);
-            cluster.launch(node, listener == Ports.STREAM ? List.of("--set", setting) : List.of());
-        }
-        for (int node = 1; node <= cluster.size(); node++) {
-            cluster.requireReady(node, START);
-        }
-        return this;
+        List<?> address = List.of("--host", BraidNodes.LOOPBACK, "--port", ports.of(1, Ports.ADMIN));
+        List<?> storage =
+                List.of("--data-dir", LocalCluster.data(directory, 1), "--durability", fsync ? "wal" : "memory");
+        LocalCluster node =
+                LocalCluster.ofCommand(directory, ports, Commands.words(program, address, storage), "listening on");
+        return new StreamServer("peer", new Testbed(node), Ports.ADMIN);
     }
 
     List<InetSocketAddress> addresses() {
@@ -62,13 +47,9 @@ record StreamServer(String name, LocalCluster cluster, Ports ports, int listener
     }
 
     List<InetSocketAddress> addresses(int kind) {
-        return IntStream.rangeClosed(1, cluster.size())
-                .mapToObj(node -> new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.of(node, kind)))
+        return cluster.setup().ids().stream()
+                .map(node -> new InetSocketAddress(
+                        BraidNodes.LOOPBACK, cluster.ports().of(node, kind)))
                 .toList();
-    }
-
-    @Override
-    public void close() {
-        cluster.close();
     }
 }

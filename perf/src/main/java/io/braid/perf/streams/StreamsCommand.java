@@ -1,18 +1,20 @@
 package io.braid.perf.streams;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.braid.perf.measure.PerfCommand;
+import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.NodeSetup;
 import io.braid.perf.nodes.Ports;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +25,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "Prints a JSON line per case and round, and one with the ratio of the medians. Exits with 1 if a reader"
                     + " misses a record or receives one twice."
         })
-public final class StreamsCommand extends PerfCommand {
+public final class StreamsCommand extends Benchmark {
     private static final int FEW_READERS = 100;
     private static final int SPARE_FILES = 1000;
     private static final OptionalInt NO_VICTIM = OptionalInt.empty();
@@ -102,6 +104,7 @@ public final class StreamsCommand extends PerfCommand {
     @Option(names = "--seconds", description = "Time per measurement; doubled for failover.")
     private int seconds = 5;
 
+    @Range(min = 0)
     @Option(names = "--warm-up", paramLabel = "SECONDS", description = "Warm-up time per case.")
     private int warmUpSeconds = 15;
 
@@ -111,15 +114,8 @@ public final class StreamsCommand extends PerfCommand {
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Configuration of every node; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
-    private final List<StreamServer> servers = new ArrayList<>();
     private EventLoop loop;
-    private Path directory;
     private String scenario;
-    private boolean good = true;
-
-    private interface Scenario {
-        void run() throws IOException, InterruptedException;
-    }
 
     private interface Measurement {
         void run(ResultLine line, int seconds) throws IOException, InterruptedException;
@@ -128,8 +124,8 @@ public final class StreamsCommand extends PerfCommand {
     private record Case(String name, Measurement measurement) {}
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        Map<String, Scenario> known = new TreeMap<>(Map.of(
+    protected void run() throws Exception {
+        Map<String, Driver.Task> known = new TreeMap<>(Map.of(
                 "topics", () -> readers(StreamApi.DURABLE),
                 "keys", () -> readers(StreamApi.KEYS),
                 "fan-out", this::fanOut,
@@ -139,41 +135,20 @@ public final class StreamsCommand extends PerfCommand {
         scenarios.forEach(name ->
                 require(known.containsKey(name), "unknown scenario " + name + "; use one of " + known.keySet()));
         require(
-                IntStream.of(connections.orElse(1), streams, rate.orElse(1), size, rounds, seconds)
-                        .allMatch(number -> number >= 1),
-                "--connections, --streams, --rate, --size, --rounds and --seconds must be at least 1");
-        require(
-                perConnection == 1
-                        || (perConnection > 1 && List.of("topics", "keys").containsAll(scenarios)),
+                perConnection == 1 || List.of("topics", "keys").containsAll(scenarios),
                 "--per-connection must be at least 1, and applies only to topics and keys");
         require(
                 builds.isEmpty() || List.of("fan-out", "appends", "creations").containsAll(scenarios),
                 "--build applies only to fan-out, appends and creations");
-        require(warmUpSeconds >= 0, "--warm-up must be at least 0, but is " + warmUpSeconds);
         loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
-        directory = Files.createTempDirectory("braid-streams");
-        try {
-            for (String name : scenarios) {
-                scenario = name;
-                known.get(name).run();
-                servers.forEach(StreamServer::close);
-            }
-        } catch (IOException e) {
-            log(e.getMessage());
-            good = false;
-        } finally {
-            servers.forEach(StreamServer::close);
-            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        defer(() -> loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly());
+        for (String name : scenarios) {
+            scenario = name;
+            scoped(known.get(name));
         }
-        if (!good) {
-            log("the run failed; the servers' logs are in " + directory);
-            return 1;
-        }
-        Directories.remove(directory);
-        return 0;
     }
 
-    private void readers(StreamApi api) throws IOException, InterruptedException {
+    private void readers(StreamApi api) throws Exception {
         int count = connections.orElse(15_000);
         int perSecond = rate.orElse(2000);
         StreamLoad load = new StreamLoad(loop, braid(1), api, size, perConnection).withStreams(count);
@@ -186,7 +161,7 @@ public final class StreamsCommand extends PerfCommand {
         compare("p99Ms", List.of(new Case("many", many), new Case("few", few)));
     }
 
-    private void fanOut() throws IOException, InterruptedException {
+    private void fanOut() throws Exception {
         List<Case> cases = new ArrayList<>();
         for (StreamServer server : braidAndPeer()) {
             StreamLoad load = load(server, StreamApi.DURABLE).withStreams(1);
@@ -199,7 +174,7 @@ public final class StreamsCommand extends PerfCommand {
         compare("p50Ms", cases);
     }
 
-    private void appends() throws IOException, InterruptedException {
+    private void appends() throws Exception {
         int count = connections.orElse(1000);
         long files =
                 ((UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getMaxFileDescriptorCount();
@@ -215,7 +190,7 @@ public final class StreamsCommand extends PerfCommand {
         compare("recordsPerS", cases);
     }
 
-    private void creations() throws IOException, InterruptedException {
+    private void creations() throws Exception {
         StreamServer braid = braid(1);
         StreamLoad durable = load(braid, StreamApi.DURABLE).withStreams(1);
         List<Case> cases = new ArrayList<>(List.of(
@@ -247,7 +222,7 @@ public final class StreamsCommand extends PerfCommand {
         StreamServer server = braid(3);
         StreamLoad load = load(server, StreamApi.DURABLE).withStreams(count);
         for (int round = 1; round <= rounds; round++) {
-            server.start();
+            server.cluster().start();
             // A restarted node also needs the warm-up to rejoin the in-sync replicas.
             measure(
                     new Case("healthy", (line, time) -> load.deliver(line, time, count, rate.orElse(1000), NO_VICTIM)),
@@ -260,21 +235,14 @@ public final class StreamsCommand extends PerfCommand {
     }
 
     /** Alternates the cases, and prints the median of each relative to that of the last case. */
-    private void compare(String metric, List<Case> cases) throws IOException, InterruptedException {
-        Map<Case, List<Double>> values = new HashMap<>();
-        for (Case one : cases) {
-            measure(one, 0);
-            values.put(one, new ArrayList<>());
-        }
-        for (int round = 1; round <= rounds; round++) {
-            for (Case one : cases) {
-                values.get(one).add(measure(one, round).get(metric) instanceof Double value ? value : Double.NaN);
-            }
-        }
+    private void compare(String metric, List<Case> cases) throws Exception {
+        List<ResultLine> lines = Results.alternate(cases, rounds, this::measure);
+        Function<Case, Sample> samples =
+                one -> Sample.of(Results.where(lines, "case", one.name()), line -> line.number(metric));
         Case last = cases.get(cases.size() - 1);
-        Sample baseline = Sample.of(values.get(last)).orElseThrow();
+        Sample baseline = samples.apply(last);
         for (Case one : cases.subList(0, cases.size() - 1)) {
-            Sample sample = Sample.of(values.get(one)).orElseThrow();
+            Sample sample = samples.apply(one);
             log(scenario + " " + metric + ": " + one.name() + " " + sample.text() + ", " + last.name() + " "
                     + baseline.text());
             print(line(one.name())
@@ -285,16 +253,14 @@ public final class StreamsCommand extends PerfCommand {
     }
 
     /** Runs a case once. Round 0 is the warm-up, which is printed only if it fails. */
-    private Map<String, Object> measure(Case one, int round) throws IOException, InterruptedException {
+    private ResultLine measure(Case one, int round) throws IOException, InterruptedException {
         ResultLine line = line(one.name()).put("round", round);
         one.measurement().run(line, round == 0 ? warmUpSeconds : seconds);
-        Map<String, Object> fields = ResultLine.parse(line.text());
-        boolean failed = fields.getOrDefault("good", true).equals(false);
-        good &= !failed;
+        boolean failed = !check(!line.string("good").equals("false"));
         if (round > 0 || failed) {
             print(line);
         }
-        return fields;
+        return line;
     }
 
     private ResultLine line(String name) {
@@ -316,7 +282,7 @@ public final class StreamsCommand extends PerfCommand {
         all.addAll(otherBuilds());
         if (peer.isPresent()) {
             boolean fsync = settings.getOrDefault("flush", "").equals("group");
-            all.add(started(StreamServer.peer(peer.get(), Files.createTempDirectory(directory, "peer"), fsync)));
+            all.add(started(StreamServer.peer(peer.get(), newDirectory(), fsync)));
         }
         return all;
     }
@@ -333,14 +299,15 @@ public final class StreamsCommand extends PerfCommand {
         return started(StreamServer.braid("braid", setup(BraidNodes.command(), nodes), Ports.STREAM));
     }
 
-    private BraidNodes.Setup setup(Path launcher, int nodes) throws IOException {
+    private NodeSetup setup(Path launcher, int nodes) throws IOException {
         Map<String, String> all = new HashMap<>(settings);
         all.putIfAbsent("default.replication.factor", Integer.toString(nodes));
-        return new BraidNodes.Setup(launcher, Files.createTempDirectory(directory, scenario), nodes, heap, all);
+        return new NodeSetup(launcher, newDirectory(), nodes, heap, all);
     }
 
-    private StreamServer started(StreamServer server) {
-        servers.add(server);
+    private StreamServer started(StreamServer server) throws IOException {
+        defer(server.cluster()::close);
+        server.cluster().start();
         log(scenario + ": " + server.name() + " runs as " + server.cluster().pids());
         return server;
     }

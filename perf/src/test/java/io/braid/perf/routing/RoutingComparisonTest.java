@@ -9,6 +9,7 @@ import io.braid.client.routing.ShardTable;
 import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,10 +90,10 @@ class RoutingComparisonTest {
     void percentilesUseTheNearestRank() {
         double[] values = {1, 2, 3, 4};
 
-        assertThat(RoutingComparison.percentile(values, 50)).isEqualTo(2);
-        assertThat(RoutingComparison.percentile(values, 99)).isEqualTo(4);
-        assertThat(RoutingComparison.percentile(values, 0)).isEqualTo(1);
-        assertThat(RoutingComparison.percentile(new double[0], 50)).isNaN();
+        assertThat(Sample.percentile(values, 50)).isEqualTo(2);
+        assertThat(Sample.percentile(values, 99)).isEqualTo(4);
+        assertThat(Sample.percentile(values, 0)).isEqualTo(1);
+        assertThat(Sample.percentile(new double[0], 50)).isNaN();
     }
 
     @Test

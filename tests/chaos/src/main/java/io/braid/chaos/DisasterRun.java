@@ -2,16 +2,18 @@ package io.braid.chaos;
 
 import io.braid.chaos.cluster.BraidMachines;
 import io.braid.chaos.history.Op;
+import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Load;
 import io.braid.chaos.load.TransactionalLoad;
 import io.braid.perf.measure.Driver;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Takes restore points under load and process faults, destroys all nodes and their disks, restores one point into a new
@@ -24,29 +26,20 @@ final class DisasterRun extends ScenarioRun {
     private record Point(String id, long startedMs, long doneMs) {}
 
     private final List<Point> points = new CopyOnWriteArrayList<>();
-    private Load oldLoad;
-    private TransactionalLoad oldTransactions;
 
-    private final ScenarioOptions options;
-
-    DisasterRun(RunPlan plan, ScenarioOptions options, Consumer<String> log) throws IOException {
-        super("disaster", plan, log);
-        this.options = options;
+    DisasterRun(RunPlan plan) throws IOException {
+        super("disaster", plan);
     }
 
     @Override
     void execute() throws IOException, InterruptedException {
-        String replay = plan.replay() + " --scenario disaster --restore-nodes " + options.restoreNodes;
-        about.put("replay", replay);
-        history.note(Op.Note.Kind.RUN, "chaos", replay);
-        log.accept("replay: " + replay);
-        loadAndDestroy(own(ChaosRun.plainCluster(plan)));
+        noteReplay("disaster --restore-nodes " + options.restoreNodes);
+        loadAndDestroy(own(plan.plainBraid()));
         // An older point also shows that its objects outlived later merges and deletions.
-        Point point = points.get(new SplittableRandom(plan.seed()).nextInt(points.size()));
-        history.event(
-                Op.RESTORE, "point", Map.of("topic", RunPlan.TOPIC, "s", point.startedMs(), "done", point.doneMs()));
-        BraidMachines cluster =
-                own(ChaosRun.plainCluster(plan.on(options.restoreNodes, Optional.empty(), plan.directory())));
+        Point point = points.get(new SplittableRandom(options.seed).nextInt(points.size()));
+        history.event(Op.RESTORE, "point", Map.of("topic", TOPIC, "s", point.startedMs(), "done", point.doneMs()));
+        RunPlan restored = plan.on(options.restoreNodes, Optional.empty(), plan.directory());
+        BraidMachines cluster = own(restored.plainBraid());
         faults.note("restoring " + point.id() + " into " + cluster.size() + " nodes");
         cluster.restore(point.id());
         resume();
@@ -54,9 +47,9 @@ final class DisasterRun extends ScenarioRun {
 
     private void loadAndDestroy(BraidMachines cluster) throws IOException, InterruptedException {
         startNodes();
-        oldTransactions = transactions(clients());
-        oldLoad = startLoad(plan.load(RunPlan.TOPIC, RECORD_BYTES, 3), clients());
-        oldTransactions.start();
+        createTransactions(clients());
+        startLoad(TOPIC, RECORD_BYTES, 3, clients());
+        transactions.start();
         for (String topic : TransactionalLoad.TOPICS) {
             if (!admin.awaitWritten(topic, TransactionalLoad.PARTITIONS, RECOVERY)) {
                 faults.stuck("nothing was written to " + topic);
@@ -68,8 +61,8 @@ final class DisasterRun extends ScenarioRun {
         recordExits();
         faults.note("kill -9 of all nodes, deleting their data");
         cluster.close();
-        oldLoad.abandon();
-        oldTransactions.abandon();
+        load.abandon();
+        transactions.abandon();
         closeCluster();
         for (int node = 1; node <= cluster.size(); node++) {
             cluster.wipe(node);
@@ -85,7 +78,7 @@ final class DisasterRun extends ScenarioRun {
                     faults.note(e.getMessage()); // A backup may fail during a fault.
                 }
             });
-            injectProcessFaults(cluster, plan.seed(), plan.lengthMs());
+            injectProcessFaults(cluster, options.seed, options.lengthMs());
             backups.throwIfFailed();
         }
     }
@@ -100,25 +93,20 @@ final class DisasterRun extends ScenarioRun {
     private void resume() throws IOException, InterruptedException {
         faults.note("starting the restored nodes");
         startNodes();
-        try (Load load = oldLoad.successor(clients());
-                TransactionalLoad transactions = oldTransactions.successor(clients(), plan.seed())) {
-            awaitRecovery();
-            RestoredState state = new RestoredState(admin, history);
-            state.addTopic(RunPlan.TOPIC, plan.partitions());
-            TransactionalLoad.TOPICS.forEach(topic -> state.addTopic(topic, TransactionalLoad.PARTITIONS));
-            state.recordPartitions();
-            state.recordGroup(TransactionalLoad.GROUP);
-            for (String group : Load.groups()) {
-                state.recordGroup(group);
-            }
-            faults.note("resuming the load");
-            load.start();
-            transactions.start();
-            state.awaitNewRecords();
-            load.stopWriting();
-            faults.note("performing the final read");
-            load.readAll(RECOVERY);
-            transactions.readAll(RECOVERY);
-        }
+        awaitRecovery();
+        List<TopicPartition> partitions = new ArrayList<>(Clients.partitions(TOPIC, options.partitions));
+        TransactionalLoad.TOPICS.forEach(
+                topic -> partitions.addAll(Clients.partitions(topic, TransactionalLoad.PARTITIONS)));
+        RestoredState state = new RestoredState(admin, history, partitions);
+        Map<TopicPartition, Long> ends = state.recordPartitions();
+        state.recordGroup(TransactionalLoad.GROUP);
+        Load.groups().forEach(state::recordGroup);
+        faults.note("resuming the load");
+        resumeLoads();
+        state.awaitGrowth(ends);
+        load.stopWriting();
+        faults.note("performing the final read");
+        load.readAll(RECOVERY);
+        transactions.readAll(RECOVERY);
     }
 }

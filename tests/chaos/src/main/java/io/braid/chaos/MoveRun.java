@@ -1,13 +1,11 @@
 package io.braid.chaos;
 
 import io.braid.chaos.check.MovePauses;
-import io.braid.chaos.load.TransactionalLoad;
 import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /** Moves one partition from node to node under transactional load, and kills a node during some moves. Used by one thread. */
@@ -23,21 +21,18 @@ final class MoveRun extends ScenarioRun {
     private List<Integer> replicas = List.of();
     private int kills;
 
-    private final ScenarioOptions options;
-
-    MoveRun(RunPlan plan, ScenarioOptions options, Consumer<String> log) throws IOException {
-        super("moves", plan, log);
-        this.options = options;
-        this.random = new Random(plan.seed());
+    MoveRun(RunPlan plan) throws IOException {
+        super("moves", plan);
+        this.random = new Random(options.seed);
     }
 
     @Override
     void execute() throws IOException, InterruptedException {
-        LocalCluster cluster = own(ChaosRun.plainCluster(plan));
+        LocalCluster cluster = own(plan.plainBraid());
         startNodes();
-        TransactionalLoad load = transactions(clients());
-        TopicPartition partition = load.addBusyWriter(pauses::onTransactionEnded);
-        load.start();
+        createTransactions(clients());
+        TopicPartition partition = transactions.addBusyWriter(pauses::onTransactionEnded);
+        transactions.start();
         boolean healthy = awaitTransactions(WARM_UP_TRANSACTIONS)
                 && await("cannot describe the topic", () -> {
                     replicas = admin.replicas(partition);
@@ -47,7 +42,7 @@ final class MoveRun extends ScenarioRun {
             healthy = move(cluster, partition);
         }
         log.accept("performing the final read");
-        load.readAll(RECOVERY);
+        transactions.readAll(RECOVERY);
         about.put("moves", pauses.moves());
         about.put("kills", kills);
         about.put("transaction-p50-ms", pauses.usualGapMs());
@@ -87,7 +82,7 @@ final class MoveRun extends ScenarioRun {
         return await("transactions do not commit", () -> pauses.transactions() >= wanted);
     }
 
-    private boolean await(String problem, Wait.Condition<RuntimeException> condition) {
+    private boolean await(String problem, Wait.Attempt<Boolean, RuntimeException> condition) {
         boolean holds = Wait.until(RECOVERY, 50, condition);
         if (!holds) {
             faults.stuck(problem);

@@ -6,14 +6,13 @@ import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.cluster.KafkaMachines;
 import io.braid.chaos.cluster.Machines;
 import io.braid.chaos.history.Op;
-import io.braid.chaos.load.Load;
 import io.braid.chaos.plan.Plan;
 import io.braid.chaos.plan.PlanExecutor;
 import io.braid.perf.nodes.Directories;
+import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Runs a machine failure {@link Plan} on a new cluster under load. Repeats the failure in rounds until the time is up,
@@ -36,36 +35,36 @@ final class PlanRun extends ScenarioRun {
     /** The longest time from the end of a fault until all replicas were in sync and all controllers had caught up. */
     private long recoveryMs;
 
-    PlanRun(RunPlan plan, Plan failure, Consumer<String> log) throws IOException {
-        super("plan", plan, log);
+    PlanRun(RunPlan plan, Plan failure) throws IOException {
+        super("plan", plan);
         this.failure = failure;
     }
 
     @Override
     void execute() throws IOException, InterruptedException {
-        log.accept(failure.text() + " on " + plan.broker() + ": " + failure.description());
+        log.accept(failure.text() + " on " + plan.broker() + ": " + failure.description);
         RunPlan all =
                 plan.on(plan.nodes() + (failure == Plan.REPLACE ? SPARES : 0), plan.kafkaHome(), plan.directory());
         int diskMib = failure == Plan.FULL_DISK ? ChaosRun.SMALL_DISK_SPARE_MIB : 0;
         machines = own(
                 plan.kafkaHome().isPresent()
-                        ? new KafkaMachines(ChaosRun.kafkaSetup(all), plan.nodes(), diskMib)
-                        : new BraidMachines(ChaosRun.setup(all, BraidMachines.Network.ALL, diskMib)));
+                        ? new KafkaMachines(all.kafkaSetup(), plan.nodes(), diskMib)
+                        : all.braid(BraidMachines.Network.ALL, diskMib));
         history.note(Op.Note.Kind.RUN, "plan", failure.text());
-        machines.start(plan.nodes());
-        connect();
-        Load load = startLoad(plan.load(RunPlan.TOPIC, RECORD_BYTES, 2), clients());
-        if (!admin.awaitWritten(RunPlan.TOPIC, plan.partitions(), RECOVERY)) {
+        machines.start(plan.nodes(), LocalCluster.START);
+        connect(machines.brokers());
+        startLoad(TOPIC, RECORD_BYTES, 2, clients());
+        if (!admin.awaitWritten(TOPIC, options.partitions, RECOVERY)) {
             faults.stuck("some partitions had no records before the first fault");
         }
-        rounds(load);
+        rounds();
         load.readAll(RECOVERY);
     }
 
-    private void rounds(Load load) throws IOException, InterruptedException {
-        PlanExecutor executor = new PlanExecutor(machines, plan.nodes(), ms -> runLoadFor(ms, load), faults::note);
-        runLoadFor(WARM_UP_MS, load);
-        long endNs = System.nanoTime() + plan.lengthMs() * 1_000_000;
+    private void rounds() throws IOException, InterruptedException {
+        PlanExecutor executor = new PlanExecutor(machines, plan.nodes(), this::runLoadFor, faults::note);
+        runLoadFor(WARM_UP_MS);
+        long endNs = System.nanoTime() + options.lengthMs() * 1_000_000;
         do {
             int victim = victim(executor, rounds);
             try {
@@ -82,12 +81,12 @@ final class PlanRun extends ScenarioRun {
             awaitMembers(executor);
             recoveryMs = Math.max(recoveryMs, (System.nanoTime() - executor.faultEndNs()) / 1_000_000);
             rounds++;
-            runLoadFor(CALM_MS, load);
+            runLoadFor(CALM_MS);
         } while (System.nanoTime() < endNs);
     }
 
     /** Picks the node to fail, alternating between the active controller's node and the next node. */
-    private int victim(PlanExecutor executor, int round) throws InterruptedException {
+    private int victim(PlanExecutor executor, int round) {
         try (ClusterAdmin fresh = new ClusterAdmin(machines.brokers())) {
             int leader = fresh.controllerLeader()
                     .filter(executor.members()::contains)
@@ -97,10 +96,8 @@ final class PlanRun extends ScenarioRun {
     }
 
     /** Waits for full recovery, using a new client that has no stale connections. */
-    private void awaitMembers(PlanExecutor executor) throws InterruptedException {
-        for (int node : executor.members()) {
-            awaitReady(node);
-        }
+    private void awaitMembers(PlanExecutor executor) {
+        executor.members().forEach(this::awaitReady);
         try (ClusterAdmin fresh = new ClusterAdmin(machines.brokers())) {
             Optional<String> missing = fresh.awaitInSync(RECOVERY);
             missing.ifPresent(faults::stuck);
@@ -110,7 +107,7 @@ final class PlanRun extends ScenarioRun {
         faults.note("recovered");
     }
 
-    private static void runLoadFor(long ms, Load load) throws InterruptedException {
+    private void runLoadFor(long ms) throws InterruptedException {
         long endNs = System.nanoTime() + ms * 1_000_000;
         while (System.nanoTime() < endNs) {
             load.replaceBroken();
@@ -125,7 +122,7 @@ final class PlanRun extends ScenarioRun {
                 failure, plan.broker(), rounds, report.longestPauseOfAllMs(), recoveryMs, report.anomalies()));
         about.put("plan", failure.text());
         about.put("broker", plan.broker());
-        about.put("client", plan.client().text());
+        about.put("client", options.client.text());
         about.put("rounds", rounds);
         about.put("whole-again-ms", recoveryMs);
         if (report.valid()) {

@@ -7,11 +7,12 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A Markdown table that compares the results of Braid and Apache Kafka for each plan. */
 final class PlanTable {
-    private static final String NONE = "-";
 
     private final Map<Plan, Map<String, Run>> runs = new EnumMap<>(Plan.class);
 
@@ -43,34 +44,20 @@ final class PlanTable {
         Table table = new Table(
                 "plan", "longest pause, Braid", "Apache Kafka", "recovery time, Braid", "Apache Kafka", "anomalies");
         runs.forEach((plan, each) -> {
-            Run braid = each.get("braid");
-            Run kafka = each.get("kafka");
             String anomalies = each.values().stream()
                     .filter(run -> !run.anomalies().isEmpty())
-                    .map(PlanTable::describeAnomalies)
+                    .map(run -> run.broker() + ": " + ReportText.counts(run.anomalies()))
                     .collect(Collectors.joining("; "));
-            table.row(plan.text(), pause(braid), pause(kafka), recoveryTime(braid), recoveryTime(kafka), anomalies);
+            table.row(plan.text(), seconds(each, Run::longestPauseMs), seconds(each, Run::recoveryMs), anomalies);
         });
         return table.markdown();
     }
 
-    private static String pause(Run run) {
-        return run == null || run.rounds() == 0 ? NONE : seconds(run.longestPauseMs());
-    }
-
-    private static String recoveryTime(Run run) {
-        return run == null || run.rounds() == 0 ? NONE : seconds(run.recoveryMs());
-    }
-
-    private static String describeAnomalies(Run run) {
-        return run.broker() + ": "
-                + run.anomalies().entrySet().stream()
-                        .map(anomaly ->
-                                anomaly.getValue() + " " + anomaly.getKey().text())
-                        .collect(Collectors.joining(", "));
-    }
-
-    private static String seconds(long ms) {
-        return String.format(Locale.ROOT, "%.1f s", ms / 1000.0);
+    /** Returns the cells of Braid and Apache Kafka. */
+    private static Stream<String> seconds(Map<String, Run> byBroker, ToLongFunction<Run> ms) {
+        return Stream.of(byBroker.get("braid"), byBroker.get("kafka"))
+                .map(run -> run == null || run.rounds() == 0
+                        ? "-"
+                        : String.format(Locale.ROOT, "%.1f s", ms.applyAsLong(run) / 1000.0));
     }
 }

@@ -3,10 +3,15 @@ package io.braid.chaos;
 import io.braid.chaos.check.Anomaly;
 import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.fault.Fault;
+import io.braid.perf.measure.Named;
 import io.braid.protocol.json.Json;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Formats a report as text or as one line of JSON. */
@@ -15,49 +20,48 @@ final class ReportText {
     private ReportText() {}
 
     static String of(CheckReport report, Map<Fault, Integer> faults) {
-        StringBuilder text = new StringBuilder();
-        line(
-                text,
-                "sent %,d: acknowledged %,d (%,d without an offset), failed %,d, unknown %,d",
-                report.sent(),
-                report.acked(),
-                report.withoutOffset(),
-                report.failed(),
-                report.unknown());
-        line(text, "read %,d in %,d polls; %,d commits", report.read(), report.polls(), report.commits());
+        List<String> lines = new ArrayList<>();
+        lines.add("sent " + number(report.sent()) + ": acknowledged " + number(report.acked()) + " ("
+                + number(report.withoutOffset()) + " without an offset), failed " + number(report.failed())
+                + ", unknown " + number(report.unknown()));
+        lines.add("read " + number(report.read()) + " in " + number(report.polls()) + " polls; "
+                + number(report.commits()) + " commits");
         if (!report.mix().isEmpty()) {
-            line(
-                    text,
-                    "feature mix: %s",
-                    report.mix().entrySet().stream()
-                            .map(count -> String.format(Locale.ROOT, "%,d %s", count.getValue(), count.getKey()))
-                            .collect(Collectors.joining(", ")));
+            lines.add("feature mix: " + join(report.mix(), (kind, times) -> number(times) + " " + kind));
         }
         if (!faults.isEmpty()) {
-            line(
-                    text,
-                    "faults: %s",
-                    faults.entrySet().stream()
-                            .map(f -> f.getValue() + " " + f.getKey().text())
-                            .collect(Collectors.joining(", ")));
+            lines.add("faults: " + counts(faults));
         }
-        line(
-                text,
-                "longest partition pause: %d ms (%d ms before the first fault); %s",
-                report.longestPauseOfAllMs(),
-                report.calmPauseMs(),
-                report.longestPauseMs().entrySet().stream()
-                        .map(p -> p.getKey() + ": " + p.getValue() + " ms at "
-                                + report.pausedAtMs().get(p.getKey()) / 1000 + " s")
-                        .collect(Collectors.joining(", ")));
-        report.calmErrors().forEach((error, times) -> line(text, "  before the first fault: %,d x %s", times, error));
-        report.errors().forEach((error, times) -> line(text, "  %,d x %s", times, error));
+        String pauses = join(
+                report.longestPauseMs(),
+                (partition, ms) ->
+                        partition + ": " + ms + " ms at " + report.pausedAtMs().get(partition) / 1000 + " s");
+        lines.add("longest partition pause: " + report.longestPauseOfAllMs() + " ms (" + report.calmPauseMs()
+                + " ms before the first fault); " + pauses);
+        report.calmErrors()
+                .forEach((error, times) -> lines.add("  before the first fault: " + number(times) + " x " + error));
+        report.errors().forEach((error, times) -> lines.add("  " + number(times) + " x " + error));
         report.anomalies().forEach((anomaly, times) -> {
-            line(text, "VIOLATION %s: %,d", anomaly.text(), times);
-            report.examples().get(anomaly).forEach(example -> line(text, "  %s", example));
+            lines.add("VIOLATION " + anomaly.text() + ": " + number(times));
+            report.examples().get(anomaly).forEach(example -> lines.add("  " + example));
         });
-        return text.append(report.valid() ? "valid: no record was lost, duplicated or reordered" : "NOT VALID")
-                .toString();
+        lines.add(report.valid() ? "valid: no record was lost, duplicated or reordered" : "NOT VALID");
+        return String.join("\n", lines);
+    }
+
+    /** Formats counts such as {@code 2 kill, 1 pause}. */
+    static String counts(Map<? extends Named, ? extends Number> counts) {
+        return join(counts, (kind, times) -> times + " " + kind.text());
+    }
+
+    private static <K, V> String join(Map<K, V> map, BiFunction<K, V, String> text) {
+        return map.entrySet().stream()
+                .map(entry -> text.apply(entry.getKey(), entry.getValue()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String number(long count) {
+        return String.format(Locale.ROOT, "%,d", count);
     }
 
     static String json(CheckReport report, Map<Fault, Integer> faults, Map<String, Object> more) {
@@ -72,26 +76,19 @@ final class ReportText {
         members.put("polls", report.polls());
         members.put("commits", report.commits());
         members.put("mix", report.mix());
-        Map<String, Object> done = new LinkedHashMap<>();
-        faults.forEach((fault, times) -> done.put(fault.text(), times));
-        members.put("faults", done);
-        Map<String, Object> pauses = new LinkedHashMap<>();
-        report.longestPauseMs().forEach((partition, ms) -> pauses.put(Integer.toString(partition), ms));
-        members.put("longest-pause-ms", pauses);
+        members.put("faults", byText(faults, Fault::text));
+        members.put("longest-pause-ms", byText(report.longestPauseMs(), String::valueOf));
         members.put("longest-pause-ms-of-all", report.longestPauseOfAllMs());
         members.put("longest-pause-ms-before-faults", report.calmPauseMs());
         members.put("errors", report.errors());
         members.put("errors-before-faults", report.calmErrors());
-        Map<String, Object> anomalies = new LinkedHashMap<>();
-        for (Map.Entry<Anomaly, Long> anomaly : report.anomalies().entrySet()) {
-            anomalies.put(anomaly.getKey().text(), anomaly.getValue());
-        }
-        members.put("violations", anomalies);
+        members.put("violations", byText(report.anomalies(), Anomaly::text));
         return Json.of(members);
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency.
-    private static void line(StringBuilder text, String format, Object... arguments) {
-        text.append(String.format(Locale.ROOT, format, arguments)).append('\n');
+    private static <K> Map<String, Object> byText(Map<K, ?> values, Function<K, String> text) {
+        Map<String, Object> named = new LinkedHashMap<>();
+        values.forEach((key, value) -> named.put(text.apply(key), value));
+        return named;
     }
 }

@@ -3,10 +3,8 @@ package io.braid.chaos;
 import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
-import io.braid.chaos.load.Clients;
 import io.braid.perf.measure.Wait;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
@@ -14,29 +12,16 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** Records the offsets of a restored cluster, before new clients fence the old producers. Used by one thread. */
-final class RestoredState {
+record RestoredState(ClusterAdmin admin, HistoryFile history, List<TopicPartition> partitions) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long POLL_MS = 200;
 
     /** The growth of a partition that covers about ten transactions, so that some of them commit. */
     private static final int NEW_OFFSETS = 20;
 
-    private final ClusterAdmin admin;
-    private final HistoryFile history;
-    private final List<TopicPartition> partitions = new ArrayList<>();
-    private Map<TopicPartition, Long> ends;
-
-    RestoredState(ClusterAdmin admin, HistoryFile history) {
-        this.admin = admin;
-        this.history = history;
-    }
-
-    void addTopic(String topic, int count) {
-        partitions.addAll(Clients.partitions(topic, count));
-    }
-
-    /** Records the end offsets, after allowing the coordinators time to end the open transactions. */
-    void recordPartitions() throws InterruptedException {
+    /** Records and returns the end offsets, after allowing the coordinators time to end the open transactions. */
+    Map<TopicPartition, Long> recordPartitions() throws InterruptedException {
+        Map<TopicPartition, Long> ends;
         long deadlineMs = history.nowMs() + TIMEOUT.toMillis();
         Map<TopicPartition, Long> stable;
         do {
@@ -50,22 +35,23 @@ final class RestoredState {
         for (TopicPartition partition : partitions) {
             add("partition", partition, ends.get(partition), "stable", stable.get(partition));
         }
+        return ends;
     }
 
-    void recordGroup(String group) throws InterruptedException {
+    void recordGroup(String group) {
         admin.groupOffsets(group)
                 .orElseThrow(() -> new KafkaException("cannot fetch the restored offsets of " + group))
                 .forEach((partition, committed) -> add("group", partition, committed.offset(), "g", group));
     }
 
     /** Waits until every partition has grown. After a timeout, the checker reports the missing writes. */
-    void awaitNewRecords() {
-        Wait.until(TIMEOUT, POLL_MS, () -> hasGrown(admin.endOffsets(partitions, IsolationLevel.READ_COMMITTED)));
-    }
-
-    private boolean hasGrown(Map<TopicPartition, Long> now) {
-        return partitions.stream()
-                .allMatch(partition -> now.getOrDefault(partition, 0L) >= ends.get(partition) + NEW_OFFSETS);
+    void awaitGrowth(Map<TopicPartition, Long> ends) {
+        Wait.forResult(
+                TIMEOUT,
+                POLL_MS,
+                () -> admin.endOffsets(partitions, IsolationLevel.READ_COMMITTED),
+                now -> partitions.stream()
+                        .allMatch(each -> now.getOrDefault(each, 0L) >= ends.get(each) + NEW_OFFSETS));
     }
 
     private void add(String kind, TopicPartition partition, long offset, String field, Object value) {

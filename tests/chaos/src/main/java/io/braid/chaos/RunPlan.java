@@ -1,83 +1,46 @@
 package io.braid.chaos;
 
-import io.braid.chaos.fault.Fault;
-import io.braid.chaos.load.LoadPlan;
-import io.braid.perf.measure.ClientKind;
+import io.braid.chaos.cluster.BraidMachines;
+import io.braid.chaos.cluster.SharedStore;
+import io.braid.chaos.mix.Mix;
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.KafkaNodes;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeSetup;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 
 /**
- * Parameters of a run.
+ * One cluster of a run, with the run's options. Creates that cluster.
  *
- * @param lengthMs the duration of fault injection, excluding startup, recovery and the final read
- * @param client the client library
  * @param kafkaHome the Apache Kafka installation to run instead of Braid
- * @param braid the path of bin/braid
  * @param directory the directory for data, logs and the history
- * @param heap the heap size of each node
- * @param rate records per second
- * @param transactions whether the load includes transactions
- * @param gateways whether each client connects to one gateway at a time
- * @param mix whether the feature mix runs alongside the other load
- * @param store whether the nodes archive their records in an object store
- * @param settings node configuration that overrides the defaults for short runs
+ * @param log receives the progress
  */
-record RunPlan(
-        long seed,
-        long lengthMs,
-        int nodes,
-        Set<Fault> faults,
-        PlantedBug plant,
-        ClientKind client,
-        Optional<Path> kafkaHome,
-        Path braid,
-        Path directory,
-        String heap,
-        int partitions,
-        int rate,
-        boolean transactions,
-        boolean gateways,
-        boolean mix,
-        boolean store,
-        Map<String, String> settings) {
+record RunPlan(RunOptions options, int nodes, Optional<Path> kafkaHome, Path directory, Consumer<String> log) {
 
-    static final String TOPIC = "chaos";
-    static final String HISTORY = "history.jsonl";
+    /** Shortens the group timeouts, which would otherwise outlast the faults. */
+    private static final Map<String, String> GROUP_SETTINGS = Map.of(
+            "offsets.topic.num.partitions", "8",
+            "group.initial.rebalance.delay.ms", "500",
+            "group.consumer.session.timeout.ms", "6000",
+            "group.consumer.heartbeat.interval.ms", "1000");
 
     Path history() {
-        return directory.resolve(HISTORY);
+        return directory.resolve("history.jsonl");
     }
 
     /** Returns this plan for another cluster. */
     RunPlan on(int count, Optional<Path> kafka, Path data) {
-        return new RunPlan(
-                seed,
-                lengthMs,
-                count,
-                faults,
-                plant,
-                client,
-                kafka,
-                braid,
-                data,
-                heap,
-                partitions,
-                rate,
-                transactions,
-                gateways,
-                mix,
-                store,
-                settings);
+        return new RunPlan(options, count, kafka, data, log);
     }
 
     String broker() {
         return kafkaHome.isPresent() ? "kafka" : "braid";
-    }
-
-    LoadPlan load(String topic, int recordBytes, int membersPerGroup) {
-        return new LoadPlan(client, topic, partitions, rate, recordBytes, membersPerGroup, seed);
     }
 
     int replicas() {
@@ -85,38 +48,54 @@ record RunPlan(
     }
 
     int minInSync() {
-        return Math.min(plant.minInSync(), replicas());
+        return Math.min(options.plant == PlantedBug.UNCLEAN ? 1 : 2, replicas());
     }
 
-    /** Returns the command line that repeats this run. */
-    String replay() {
-        StringBuilder command = new StringBuilder("bin/braid chaos --seed " + seed + " --minutes "
-                + (lengthMs % 60_000 == 0 ? Long.toString(lengthMs / 60_000) : Double.toString(lengthMs / 60_000.0))
-                + " --nodes " + nodes);
-        if (plant == PlantedBug.NONE) {
-            command.append(" --faults ").append(Fault.text(faults));
-        } else {
-            command.append(" --plant ").append(plant.text());
+    /** Returns a Braid or Apache Kafka cluster that supports only process faults. */
+    LocalCluster plainCluster() throws IOException, InterruptedException {
+        return kafkaHome.isPresent() ? KafkaNodes.cluster(kafkaSetup()) : plainBraid();
+    }
+
+    BraidMachines plainBraid() throws IOException, InterruptedException {
+        return braid(BraidMachines.Network.NOTHING, 0);
+    }
+
+    NodeSetup kafkaSetup() {
+        Map<String, String> settings = new HashMap<>(GROUP_SETTINGS);
+        settings.put("group.consumer.min.session.timeout.ms", "6000");
+        settings.put("group.consumer.min.heartbeat.interval.ms", "1000");
+        return new NodeSetup(kafkaHome.orElseThrow(), directory, nodes, options.heap, settings);
+    }
+
+    /**
+     * Returns a cluster with few shards and small segments, so that even a short run puts many partitions in each shard,
+     * rolls segments, writes checkpoints and evicts partitions.
+     */
+    BraidMachines braid(BraidMachines.Network cuttable, int smallDiskMib) throws IOException, InterruptedException {
+        Map<String, String> settings = new HashMap<>(GROUP_SETTINGS);
+        settings.put("default.replication.factor", Integer.toString(replicas()));
+        settings.put("min.insync.replicas", Integer.toString(minInSync()));
+        settings.put("shards.per.pool", "8");
+        settings.put("log.segment.bytes", Integer.toString(8 << 20));
+        settings.put("log.checkpoint.bytes", Integer.toString(1 << 20));
+        settings.put("state.cache.bytes", Integer.toString(64 << 10));
+        settings.put("log.min.free.bytes", Integer.toString(32 << 20));
+        settings.put("transaction.state.log.num.partitions", "8");
+        if (options.mix()) {
+            settings.putAll(Mix.NODE_SETTINGS);
         }
-        command.append(" --partitions ").append(partitions).append(" --rate ").append(rate);
-        if (client != ClientKind.KAFKA) {
-            command.append(" --client ").append(client.text());
+        if (options.store()) {
+            settings.putAll(new SharedStore(directory).create());
         }
-        if (!transactions) {
-            command.append(" --no-transactions");
+        settings.putAll(options.settings);
+        NodeSetup setup = new NodeSetup(BraidNodes.command(), directory, nodes, options.heap, settings);
+        return new BraidMachines(setup, cuttable, gateways(), smallDiskMib);
+    }
+
+    private BraidMachines.Gateways gateways() {
+        if (options.plant == PlantedBug.SENT_TWICE) {
+            return BraidMachines.Gateways.FAULTY;
         }
-        if (gateways && plant == PlantedBug.NONE) {
-            command.append(" --gateways");
-        }
-        if (!mix && plant == PlantedBug.NONE && kafkaHome.isEmpty()) {
-            command.append(" --no-mix");
-        }
-        if (mix && !store && plant == PlantedBug.NONE) {
-            command.append(" --no-store");
-        }
-        kafkaHome.ifPresent(home -> command.append(" --kafka-home ").append(home));
-        settings.forEach((key, value) ->
-                command.append(" --set ").append(key).append('=').append(value));
-        return command.toString();
+        return options.gateways() || options.mix() ? BraidMachines.Gateways.SOUND : BraidMachines.Gateways.NONE;
     }
 }

@@ -13,7 +13,8 @@ import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Load;
 import io.braid.chaos.load.LoadPlan;
 import io.braid.chaos.load.TransactionalLoad;
-import io.braid.perf.nodes.NodeCluster;
+import io.braid.perf.measure.Brokers;
+import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -35,8 +36,10 @@ import java.util.stream.Collectors;
 abstract class ScenarioRun {
     static final Duration RECOVERY = Duration.ofMinutes(3);
     static final int RECORD_BYTES = 150;
+    static final String TOPIC = "chaos";
 
     final RunPlan plan;
+    final RunOptions options;
     final Consumer<String> log;
     final HistoryFile history;
     final FaultLog faults;
@@ -46,15 +49,19 @@ abstract class ScenarioRun {
 
     private final String process;
     private final Deque<Runnable> closers = new ArrayDeque<>();
-    private final List<NodeCluster> clusters = new ArrayList<>();
-    private NodeCluster nodes;
+    private final List<LocalCluster> clusters = new ArrayList<>();
+    private LocalCluster nodes;
+    private Brokers brokers;
     ClusterAdmin admin;
+    Load load;
+    TransactionalLoad transactions;
 
     /** @param process the name of the scenario in the history */
-    ScenarioRun(String process, RunPlan plan, Consumer<String> log) throws IOException {
+    ScenarioRun(String process, RunPlan plan) throws IOException {
         this.process = process;
         this.plan = plan;
-        this.log = log;
+        options = plan.options();
+        log = plan.log();
         Files.createDirectories(plan.directory());
         history = new HistoryFile(plan.history());
         faults = new FaultLog(history, process, log);
@@ -68,7 +75,7 @@ abstract class ScenarioRun {
             try {
                 execute();
                 recordExits();
-                for (NodeCluster cluster : clusters) {
+                for (LocalCluster cluster : clusters) {
                     recordInternalErrors(cluster);
                 }
             } finally {
@@ -79,7 +86,7 @@ abstract class ScenarioRun {
     }
 
     /** Takes ownership of a cluster that has not started yet. */
-    final <C extends NodeCluster> C own(C cluster) {
+    final <C extends LocalCluster> C own(C cluster) {
         nodes = cluster;
         clusters.add(cluster);
         Thread hook = new Thread(cluster::close);
@@ -90,21 +97,22 @@ abstract class ScenarioRun {
     }
 
     /** Starts all nodes, and connects to them. */
-    final void startNodes() throws IOException, InterruptedException {
+    final void startNodes() throws IOException {
         log.accept("starting " + nodes.size() + " nodes in " + plan.directory());
         nodes.start();
-        connect();
+        connect(nodes.brokers());
     }
 
     /** Directs later calls to another running cluster of this scenario. */
-    final void select(NodeCluster cluster) {
+    final void select(LocalCluster cluster) {
         nodes = cluster;
         admin.close();
-        connect();
+        connect(nodes.brokers());
     }
 
-    final void connect() {
-        admin = new ClusterAdmin(nodes.brokers());
+    final void connect(Brokers to) {
+        brokers = to;
+        admin = new ClusterAdmin(brokers);
         onClose(admin::close);
     }
 
@@ -125,51 +133,68 @@ abstract class ScenarioRun {
 
     /** Returns clients with safe settings that connect to the brokers. */
     final Clients clients() {
-        return new Clients(nodes.brokers(), history, Map.of());
+        return new Clients(brokers, history, Map.of());
     }
 
-    /** Creates the topic of a load, and starts its clients. */
-    final Load startLoad(LoadPlan wanted, Clients clients) throws InterruptedException {
-        admin.createTopic(wanted.topic(), wanted.partitions(), plan.replicas(), plan.minInSync());
-        Load load = new Load(wanted, clients);
+    /** Creates a topic, and starts the {@link #load} on it. */
+    final void startLoad(String topic, int recordBytes, int membersPerGroup, Clients clients) {
+        admin.createTopic(topic, options.partitions, plan.replicas(), plan.minInSync());
+        var wanted = new LoadPlan(
+                options.client, topic, options.partitions, options.rate, recordBytes, membersPerGroup, options.seed);
+        load = new Load(wanted, clients);
         onClose(load::close);
         load.start();
-        return load;
     }
 
-    /** Creates the topics of the transactional load, which the caller must start. */
-    final TransactionalLoad transactions(Clients clients) throws InterruptedException {
+    /** Creates the {@link #transactions} and their topics. The caller must start them. */
+    final void createTransactions(Clients clients) {
         for (String topic : TransactionalLoad.TOPICS) {
             admin.createTopic(topic, TransactionalLoad.PARTITIONS, plan.replicas(), plan.minInSync());
         }
-        TransactionalLoad load = new TransactionalLoad(plan.client(), clients, plan.seed());
+        transactions = new TransactionalLoad(options.client, clients, options.seed);
+        onClose(transactions::close);
+    }
+
+    /** Starts the successors of both closed loads on the selected cluster. */
+    final void resumeLoads() {
+        load = load.successor(clients());
         onClose(load::close);
-        return load;
+        transactions = transactions.successor(clients(), options.seed);
+        onClose(transactions::close);
+        load.start();
+        transactions.start();
+    }
+
+    /** Records and prints the command line that repeats this scenario. */
+    final void noteReplay(String scenarioOptions) {
+        String replay = options.replay() + " --scenario " + scenarioOptions;
+        about.put("replay", replay);
+        history.note(Op.Note.Kind.RUN, "chaos", replay);
+        log.accept("replay: " + replay);
     }
 
     /** Injects those of the plan's faults that affect processes. */
     final void injectProcessFaults(BraidMachines cluster, long seed, long lengthMs)
             throws IOException, InterruptedException {
-        Set<Fault> chosen = plan.faults().stream().filter(Fault::isProcessFault).collect(Collectors.toSet());
+        Set<Fault> chosen =
+                options.faults.stream().filter(Fault::isProcessFault).collect(Collectors.toSet());
         new Nemesis(cluster, admin, Optional.empty(), new FaultLog(history, "nemesis", log))
                 .run(Schedule.of(seed, plan.nodes(), lengthMs, chosen), this::recordExits);
     }
 
-    final void awaitReady(int node) throws InterruptedException {
+    final void awaitReady(int node) {
         if (!nodes.awaitReady(node, RECOVERY)) {
             faults.stuck("node " + node + " did not become ready");
         }
     }
 
     /** Waits until all nodes are ready and all replicas are in sync. */
-    final void awaitRecovery() throws InterruptedException {
-        for (int node = 1; node <= nodes.size(); node++) {
-            awaitReady(node);
-        }
+    final void awaitRecovery() {
+        nodes.setup().ids().forEach(this::awaitReady);
         admin.awaitInSync(RECOVERY).ifPresent(faults::stuck);
     }
 
-    private void recordInternalErrors(NodeCluster cluster) throws IOException {
+    private void recordInternalErrors(LocalCluster cluster) throws IOException {
         if (cluster instanceof BraidMachines braid) {
             for (int node = 1; node <= braid.size(); node++) {
                 for (String line : InternalErrors.in(braid.log(node))) {
@@ -181,11 +206,9 @@ abstract class ScenarioRun {
 
     /** Records each unexpected node exit as an anomaly. */
     final void recordExits() {
-        for (String exit : clusters.stream()
-                .flatMap(cluster -> cluster.unexpectedExits().stream())
-                .toList()) {
+        clusters.stream().flatMap(cluster -> cluster.unexpectedExits().stream()).forEach(exit -> {
             history.note(Op.Note.Kind.DIED, process, exit);
             log.accept(exit);
-        }
+        });
     }
 }

@@ -5,7 +5,6 @@ import io.braid.chaos.cluster.ClusterAdmin;
 import io.braid.chaos.cluster.Links;
 import io.braid.chaos.fault.FaultLog;
 import io.braid.perf.measure.Wait;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +18,7 @@ record UncleanElection(BraidMachines cluster, ClusterAdmin admin, FaultLog fault
     private static final Duration ALONE = Duration.ofSeconds(60);
     private static final long WRITING_MS = 3_000;
 
-    void run(String topic) throws IOException, InterruptedException {
+    void run(String topic) throws InterruptedException {
         Thread.sleep(WRITING_MS);
         int victim = admin.leaders(topic).get(0);
         faults.note("blocking replication between node " + victim + " and the other nodes");
@@ -40,7 +39,7 @@ record UncleanElection(BraidMachines cluster, ClusterAdmin admin, FaultLog fault
         Thread.sleep(WRITING_MS);
     }
 
-    private boolean alone(String topic, int victim) throws InterruptedException {
+    private boolean alone(String topic, int victim) {
         List<Set<Integer>> inSync = admin.inSyncWhereLeading(topic, victim);
         return !inSync.isEmpty() && inSync.stream().allMatch(members -> members.equals(Set.of(victim)));
     }

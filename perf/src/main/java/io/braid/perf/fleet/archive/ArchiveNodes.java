@@ -2,6 +2,7 @@ package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.Brokers;
+import io.braid.perf.measure.Commands;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PageCache;
 import io.braid.perf.measure.UsageWindow;
@@ -9,6 +10,7 @@ import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeMetrics;
+import io.braid.perf.nodes.Ports;
 import io.braid.perf.nodes.Steps;
 import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.nodes.Testbed;
@@ -56,7 +58,7 @@ final class ArchiveNodes implements AutoCloseable {
         this.cluster = cluster;
         this.overrides = overrides;
         this.limit = limit;
-        store = cluster.own(Files.createDirectory(cluster.directory().resolve("store")));
+        store = cluster.own(Files.createDirectory(cluster.setup().directory().resolve("store")));
         steps = cluster.steps(log, limit.plus(Steps.GRACE));
     }
 
@@ -69,23 +71,21 @@ final class ArchiveNodes implements AutoCloseable {
     }
 
     Brokers brokers() {
-        return Brokers.at("127.0.0.1:" + cluster.address(1).getPort());
+        return Brokers.at(cluster.ports().address(1, Ports.KAFKA));
     }
 
     /** Starts or restarts a node, and returns the seconds until it was ready. */
     double start(int node, boolean withStore, Map<String, String> settings) throws StepFailed {
         Map<String, String> all = new HashMap<>(DEFAULTS);
-        all.put("process.roles", node == 1 ? "broker,controller" : "broker");
-        all.put("controller.quorum.voters", BraidNodes.voters(cluster.ports(), List.of(1)));
+        all.putAll(BraidNodes.roles(node == 1 ? "broker,controller" : "broker", cluster.ports(), List.of(1)));
         all.put(URL, store.toUri().toString());
         all.putAll(settings);
         all.putAll(overrides);
         all.keySet().removeIf(key -> !withStore && key.contains("remote.storage."));
-        List<String> arguments = new ArrayList<>();
-        all.forEach((key, value) -> arguments.addAll(List.of("--set", key + "=" + value)));
+        cluster.configure(node, all);
         return steps.run("starting node " + node + (withStore ? " with" : " without") + " a store", 0, () -> {
             cluster.stop(node);
-            cluster.launch(node, arguments);
+            cluster.launch(node);
             cluster.requireReady(node, limit);
         });
     }
@@ -114,9 +114,8 @@ final class ArchiveNodes implements AutoCloseable {
     /** Runs a command against node 1, and returns its output. */
     String braid(String... words) throws StepFailed, IOException {
         Path output = store.resolveSibling("command.out");
-        List<String> command = new ArrayList<>(List.of(BraidNodes.command().toString()));
-        command.addAll(List.of(words));
-        command.add("--bootstrap=127.0.0.1:" + cluster.address(1).getPort());
+        List<String> command = Commands.words(
+                BraidNodes.command(), List.of(words), "--bootstrap=" + brokers().bootstrap());
         steps.run("braid " + String.join(" ", words), 0, () -> {
             Process process = new ProcessBuilder(command)
                     .redirectOutput(output.toFile())

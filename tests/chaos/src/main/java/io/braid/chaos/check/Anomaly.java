@@ -1,12 +1,12 @@
 package io.braid.chaos.check;
 
-import java.util.Locale;
+import io.braid.perf.measure.Named;
 
 /**
  * A kind of error in a history. The first constants are named after the anomalies of Jepsen's Kafka checker
  * (jepsen.tests.kafka and the analysis of Redpanda 21.10.1, jepsen.io).
  */
-public enum Anomaly {
+public enum Anomaly implements Named {
     /** An acknowledged or consumed value is missing, although the log was read past its offset or to the end. */
     LOST_WRITE,
     /** A value was acknowledged, but no reader reached its offset. */
@@ -73,10 +73,5 @@ public enum Anomaly {
     /** A transaction of the destroyed cluster stayed open after a restore. */
     OPEN_TRANSACTION,
     /** A group's restored offset is beyond the end of the restored partition. */
-    OFFSET_AHEAD;
-
-    /** Returns the name used in reports, such as {@code lost-write}. */
-    public String text() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
-    }
+    OFFSET_AHEAD
 }

@@ -1,7 +1,6 @@
 package io.braid.chaos.check;
 
 import io.braid.chaos.history.Op;
-import io.braid.chaos.history.OpVisitor;
 import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import java.util.ArrayList;
@@ -9,23 +8,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
  * Checks a history line by line. Anomalies that depend only on the current and earlier lines are detected immediately;
  * poll gaps and lost writes are detected after the last line.
  */
-public final class Checker implements OpVisitor {
+public final class Checker implements Consumer<Op> {
 
     private record Reader(String process, int partition) {}
 
     private record Group(String group, int partition) {}
 
     /** The offsets between {@code after} and {@code before}, both exclusive, which a reader skipped. */
-    private record Gap(Anomaly anomaly, String process, int partition, long after, long before, long atMs) {}
+    private record Gap(Anomaly anomaly, Reader reader, long after, long before, long atMs) {}
 
     /** The offset at which a member started to read an assigned partition. */
-    private record Start(Group group, String process, long assignedMs, long offset, long atMs) {}
+    private record Start(Reader reader, Cursor cursor, long offset, long atMs) {}
 
     private final Anomalies anomalies = new Anomalies();
     private final TransactionHistory transactions = new TransactionHistory();
@@ -53,32 +52,48 @@ public final class Checker implements OpVisitor {
     private int lastPoll = -1;
 
     @Override
-    public void onSend(Op.Send send) {
-        sends.merge(send.outcome(), 1L, Long::sum);
-        restore.onSend(send);
-        pauses.sent(send.partition(), send.sentMs());
-        ProducerSends producer = producer(send.value());
-        int sequence = Value.sequence(send.value());
-        switch (send.outcome()) {
-            case OK -> {
-                producer.sent(sequence, ProducerSends.OK, send.partition());
-                pauses.acknowledged(send.partition(), send.atMs());
-                if (send.offset() >= 0) {
-                    seen(send.partition(), send.offset(), send.value(), send);
-                } else {
-                    withoutOffset++;
-                }
-            }
-            case FAIL -> producer.sent(sequence, ProducerSends.FAIL, send.partition());
-            case INFO -> producer.sent(sequence, ProducerSends.INFO, send.partition());
-        }
-        if (send.outcome() != Outcome.OK) {
-            errors.merge("send: " + send.error(), 1L, Long::sum);
+    public void accept(Op op) {
+        if (op instanceof Op.Send send) {
+            onSend(send);
+        } else if (op instanceof Op.Poll poll) {
+            onPoll(poll);
+        } else if (op instanceof Op.Assign assign) {
+            onAssign(assign);
+        } else if (op instanceof Op.Commit commit) {
+            onCommit(commit);
+        } else if (op instanceof Op.Transaction transaction) {
+            onTransaction(transaction);
+        } else if (op instanceof Op.Found found) {
+            transactions.found(found);
+        } else if (op instanceof Op.End end) {
+            ends.put(end.partition(), end.offset());
+        } else if (op instanceof Op.Event event && event.process().equals(Op.RESTORE)) {
+            restore.onEvent(event);
+        } else if (op instanceof Op.Event event) {
+            mix.add(event);
+        } else {
+            onNote((Op.Note) op);
         }
     }
 
-    @Override
-    public void onPoll(Op.Poll poll) {
+    private void onSend(Op.Send send) {
+        sends.merge(send.outcome(), 1L, Long::sum);
+        restore.onSend(send);
+        pauses.sent(send.partition(), send.sentMs());
+        producer(send.value()).sent(Value.sequence(send.value()), send.outcome(), send.partition());
+        if (send.outcome() != Outcome.OK) {
+            errors.merge("send: " + send.error(), 1L, Long::sum);
+            return;
+        }
+        pauses.acknowledged(send.partition(), send.atMs());
+        if (send.offset() >= 0) {
+            seen(send.partition(), send.offset(), send.value(), send);
+        } else {
+            withoutOffset++;
+        }
+    }
+
+    private void onPoll(Op.Poll poll) {
         boolean atTheEnd = poll.process().equals(Op.FINAL_READER);
         if (!poll.process().equals(lastPoller.process()) || poll.poll() != lastPoll) {
             polls++;
@@ -99,19 +114,13 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    @Override
-    public void onAssign(Op.Assign assign) {
-        cursors.put(
-                new Reader(assign.process(), assign.partition()),
-                new Cursor(
-                        assign.group(),
-                        assign.atMs(),
-                        assign.offset() < 0 ? Cursor.BY_COMMIT : assign.offset() - 1,
-                        -1));
+    private void onAssign(Op.Assign assign) {
+        long last = assign.offset() < 0 ? Cursor.BY_COMMIT : assign.offset() - 1;
+        Reader reader = new Reader(assign.process(), assign.partition());
+        cursors.put(reader, new Cursor(assign.group(), assign.atMs(), last, -1));
     }
 
-    @Override
-    public void onCommit(Op.Commit commit) {
+    private void onCommit(Op.Commit commit) {
         GroupHistory group = group(commit.group(), commit.partition());
         if (commit.outcome() == Outcome.OK) {
             commits++;
@@ -121,8 +130,7 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    @Override
-    public void onTransaction(Op.Transaction transaction) {
+    private void onTransaction(Op.Transaction transaction) {
         restore.onTransaction(transaction);
         transactions.ended(transaction);
         if (transaction.outcome() == Outcome.INFO) {
@@ -130,27 +138,7 @@ public final class Checker implements OpVisitor {
         }
     }
 
-    @Override
-    public void onFound(Op.Found found) {
-        transactions.found(found);
-    }
-
-    @Override
-    public void onEnd(Op.End end) {
-        ends.put(end.partition(), end.offset());
-    }
-
-    @Override
-    public void onEvent(Op.Event event) {
-        if (event.process().equals(Op.RESTORE)) {
-            restore.onEvent(event);
-        } else {
-            mix.add(event);
-        }
-    }
-
-    @Override
-    public void onNote(Op.Note note) {
+    private void onNote(Op.Note note) {
         String text = note.process() + " at " + note.atMs() + " ms: " + note.text();
         switch (note.kind()) {
             case RUN -> {}
@@ -180,7 +168,6 @@ public final class Checker implements OpVisitor {
         restore.finish();
         transactions.check(anomalies);
         Map<String, Long> mixCounts = mix.check(anomalies);
-        Map<Integer, WritePauses.Pause> longest = pauses.longest();
         return new CheckReport(
                 sends.values().stream().mapToLong(n -> n).sum(),
                 sends.getOrDefault(Outcome.OK, 0L),
@@ -190,10 +177,8 @@ public final class Checker implements OpVisitor {
                 read,
                 polls,
                 commits,
-                longest.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue()
-                        .ms())),
-                longest.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue()
-                        .fromMs())),
+                pauses.longest(WritePauses.Pause::ms),
+                pauses.longest(WritePauses.Pause::fromMs),
                 pauses.calmMs(),
                 errors,
                 calmErrors,
@@ -226,20 +211,15 @@ public final class Checker implements OpVisitor {
         if (cursor == null) {
             cursor = new Cursor("", poll.atMs(), first - 1, -1);
         } else if (cursor.last() == Cursor.BY_COMMIT) {
-            begin(poll, cursor);
+            begin(reader, poll, cursor);
         } else if (first <= cursor.last()) {
             anomalies.add(
                     cursor.poll() == poll.poll() ? Anomaly.INT_NONMONOTONIC_POLL : Anomaly.NONMONOTONIC_POLL,
                     poll.process() + " read offset " + first + " after " + cursor.last() + " in "
                             + at(poll.partition(), poll));
         } else if (first > cursor.last() + 1) {
-            gaps.add(new Gap(
-                    cursor.poll() == poll.poll() ? Anomaly.INT_POLL_SKIP : Anomaly.POLL_SKIP,
-                    poll.process(),
-                    poll.partition(),
-                    cursor.last(),
-                    first,
-                    poll.atMs()));
+            Anomaly skip = cursor.poll() == poll.poll() ? Anomaly.INT_POLL_SKIP : Anomaly.POLL_SKIP;
+            gaps.add(new Gap(skip, reader, cursor.last(), first, poll.atMs()));
         }
         long last = first + poll.values().size() - 1;
         cursors.put(reader, cursor.moved(last, poll.poll()));
@@ -249,44 +229,36 @@ public final class Checker implements OpVisitor {
     }
 
     /** Handles a member's first poll of a partition after its assignment. */
-    private void begin(Op.Poll poll, Cursor cursor) {
+    private void begin(Reader reader, Op.Poll poll, Cursor cursor) {
         GroupHistory group = group(cursor.group(), poll.partition());
-        starts.add(new Start(
-                new Group(cursor.group(), poll.partition()),
-                poll.process(),
-                cursor.assignedMs(),
-                poll.offset(),
-                poll.atMs()));
+        starts.add(new Start(reader, cursor, poll.offset(), poll.atMs()));
         if (poll.offset() > group.highestRead() + 1) {
-            gaps.add(new Gap(
-                    Anomaly.GROUP_SKIP,
-                    poll.process(),
-                    poll.partition(),
-                    group.highestRead(),
-                    poll.offset(),
-                    poll.atMs()));
+            gaps.add(new Gap(Anomaly.GROUP_SKIP, reader, group.highestRead(), poll.offset(), poll.atMs()));
         }
     }
 
     private void check(Gap gap) {
-        PartitionLog log = logs.get(gap.partition());
+        PartitionLog log = logs.get(gap.reader().partition());
         long known = log == null ? 0 : log.knownBetween(gap.after(), gap.before());
         if (known > 0) {
             anomalies.add(
                     gap.anomaly(),
-                    gap.process() + " moved from offset " + gap.after() + " to " + gap.before() + ", skipping " + known
-                            + " known values in partition " + gap.partition() + " at " + gap.atMs() + " ms");
+                    gap.reader().process() + " moved from offset " + gap.after() + " to " + gap.before() + ", skipping "
+                            + known + " known values in partition "
+                            + gap.reader().partition() + " at " + gap.atMs() + " ms");
         }
     }
 
     private void check(Start start) {
-        long forgotten = groups.get(start.group()).lostCommit(start.assignedMs(), start.offset());
+        Reader reader = start.reader();
+        Cursor cursor = start.cursor();
+        long forgotten = group(cursor.group(), reader.partition()).lostCommit(cursor.assignedMs(), start.offset());
         if (forgotten >= 0) {
             anomalies.add(
                     Anomaly.LOST_COMMIT,
-                    start.process() + " of " + start.group().group() + ", assigned at " + start.assignedMs()
+                    reader.process() + " of " + cursor.group() + ", assigned at " + cursor.assignedMs()
                             + " ms, started at offset " + start.offset() + ", before committed offset " + forgotten
-                            + ", in partition " + start.group().partition() + " at " + start.atMs() + " ms");
+                            + ", in partition " + reader.partition() + " at " + start.atMs() + " ms");
         }
     }
 
@@ -306,15 +278,15 @@ public final class Checker implements OpVisitor {
             if (!producer.wasRead(sequence) && !producer.wasReadAtTheEnd(sequence)) {
                 return;
             }
-            byte outcome = producer.outcome(sequence);
-            if (outcome == ProducerSends.NOT_SENT || producer.partition(sequence) != partition) {
+            Outcome outcome = producer.outcome(sequence);
+            if (outcome == null || producer.partition(sequence) != partition) {
                 anomalies.add(
                         Anomaly.FABRICATED,
                         name(value) + " was read at offset " + offset + " of partition " + partition + " but was "
-                                + (outcome == ProducerSends.NOT_SENT
+                                + (outcome == null
                                         ? "never sent"
                                         : "sent to partition " + producer.partition(sequence)));
-            } else if (outcome == ProducerSends.FAIL) {
+            } else if (outcome == Outcome.FAIL) {
                 anomalies.add(
                         Anomaly.ABORTED_READ,
                         name(value) + " was read at offset " + offset + " of partition " + partition
@@ -325,9 +297,9 @@ public final class Checker implements OpVisitor {
 
     private void checkSends(int number, ProducerSends producer) {
         for (int sequence = 0; sequence < producer.size(); sequence++) {
-            byte outcome = producer.outcome(sequence);
-            boolean acked = outcome == ProducerSends.OK;
-            if (outcome == ProducerSends.NOT_SENT || (!acked && producer.offset(sequence) < 0)) {
+            Outcome outcome = producer.outcome(sequence);
+            boolean acked = outcome == Outcome.OK;
+            if (outcome == null || (!acked && producer.offset(sequence) < 0)) {
                 continue; // The value was neither acknowledged nor read.
             }
             int partition = producer.partition(sequence);

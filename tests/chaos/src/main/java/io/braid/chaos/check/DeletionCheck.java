@@ -9,7 +9,7 @@ final class DeletionCheck implements MixCheck {
     public void check(MixHistory history, Anomalies anomalies) {
         for (MixWrite write : history.writes()) {
             history.deletion(write)
-                    .filter(deletion -> Outcome.parse(deletion.string("r")) == Outcome.OK)
+                    .filter(deletion -> deletion.outcome() == Outcome.OK)
                     .filter(deletion -> write.outcome() == Outcome.OK && write.endMs() <= deletion.number("s"))
                     .filter(deletion -> history.finalReads().stream()
                             .anyMatch(reading -> reading.values().containsKey(write.value())))

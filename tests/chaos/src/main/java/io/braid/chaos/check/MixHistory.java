@@ -87,7 +87,7 @@ final class MixHistory {
     private void addRead(Op.Event event) {
         Read read = new Read(
                 event.process().intern(),
-                new Source(event.string("source").intern(), (int) event.number("k")),
+                new Source(event.string("source").intern(), event.partition()),
                 event.string("isolation").equals("read_committed"),
                 event.atMs(),
                 event.number("from"),
@@ -200,16 +200,13 @@ final class MixHistory {
     }
 
     private boolean transactionEnded(MixWrite write, Outcome outcome) {
-        return transaction(write)
-                .filter(end -> Outcome.parse(end.string("r")) == outcome)
-                .isPresent();
+        return transaction(write).filter(end -> end.outcome() == outcome).isPresent();
     }
 
     /** The topic deletion that may have removed the record. A workload deletes each topic name at most once. */
     Optional<Op.Event> deletion(MixWrite write) {
         return Optional.ofNullable(deletions.get(write.topic()))
-                .filter(deletion ->
-                        write.startMs() <= deletion.atMs() || Outcome.parse(deletion.string("r")) != Outcome.OK);
+                .filter(deletion -> write.startMs() <= deletion.atMs() || deletion.outcome() != Outcome.OK);
     }
 
     /** The earliest time at which retention, compaction or a topic deletion may remove the record. */

@@ -34,16 +34,16 @@ record MixWrite(
                 Value.parse(event.string("v")),
                 event.process().intern(),
                 event.string("topic").intern(),
-                (int) event.number("k"),
+                event.partition(),
                 event.number("s"),
                 event.atMs(),
-                Outcome.parse(event.string("r")),
+                event.outcome(),
                 event.number("o"),
-                event.has("transaction") ? event.string("transaction") : "",
-                event.has("key") ? event.string("key") : "",
-                event.has("if-end") ? event.number("if-end") : -1,
-                event.has("kept-ms") ? event.number("kept-ms") : -1,
-                event.has("due") ? event.number("due") : -1);
+                event.string("transaction", ""),
+                event.string("key", ""),
+                event.number("if-end", -1),
+                event.number("kept-ms", -1),
+                event.number("due", -1));
     }
 
     String topicPartition() {

@@ -25,7 +25,7 @@ final class OffsetCheck implements MixCheck {
         Set<Long> aborted = new HashSet<>();
         for (Op.Event transaction : history.events("transaction")) {
             if (transaction.has("group") && transaction.string("group").equals(group)) {
-                Outcome outcome = Outcome.parse(transaction.string("r"));
+                Outcome outcome = transaction.outcome();
                 if (outcome == Outcome.FAIL) {
                     aborted.add(transaction.number("o"));
                 } else if (outcome == Outcome.OK) {

@@ -1,21 +1,17 @@
 package io.braid.chaos.check;
 
+import io.braid.chaos.history.Outcome;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /** The state of each value of one producer, indexed by sequence number. */
 final class ProducerSends {
-    static final byte NOT_SENT = 0;
-    static final byte OK = 1;
-    static final byte FAIL = 2;
-    static final byte INFO = 3;
 
-    private static final byte READ = 1;
-    private static final byte READ_AT_THE_END = 2;
-
-    private byte[] outcomes = new byte[16];
-    private byte[] seen = new byte[16];
-    private int[] partitions = new int[16];
-    private long[] offsets = filled(16);
+    private final BitSet read = new BitSet();
+    private final BitSet readAtTheEnd = new BitSet();
+    private Outcome[] outcomes = {};
+    private int[] partitions = {};
+    private long[] offsets = {};
     private int size;
 
     /** One more than the highest sequence. */
@@ -23,7 +19,7 @@ final class ProducerSends {
         return size;
     }
 
-    void sent(int sequence, byte outcome, int partition) {
+    void sent(int sequence, Outcome outcome, int partition) {
         reach(sequence);
         outcomes[sequence] = outcome;
         partitions[sequence] = partition;
@@ -40,10 +36,11 @@ final class ProducerSends {
 
     void read(int sequence, boolean atTheEnd) {
         reach(sequence);
-        seen[sequence] |= atTheEnd ? READ_AT_THE_END : READ;
+        (atTheEnd ? readAtTheEnd : read).set(sequence);
     }
 
-    byte outcome(int sequence) {
+    /** Returns null if the value was never sent. */
+    Outcome outcome(int sequence) {
         return outcomes[sequence];
     }
 
@@ -59,31 +56,22 @@ final class ProducerSends {
 
     /** Whether a reader returned the value before the final read. */
     boolean wasRead(int sequence) {
-        return (seen[sequence] & READ) != 0;
+        return read.get(sequence);
     }
 
     boolean wasReadAtTheEnd(int sequence) {
-        return (seen[sequence] & READ_AT_THE_END) != 0;
+        return readAtTheEnd.get(sequence);
     }
 
     private void reach(int sequence) {
-        if (sequence >= size) {
-            size = sequence + 1;
-        }
+        size = Math.max(size, sequence + 1);
         if (size > outcomes.length) {
             int length = Math.max(size, outcomes.length + (outcomes.length >> 1));
             int before = offsets.length;
             outcomes = Arrays.copyOf(outcomes, length);
-            seen = Arrays.copyOf(seen, length);
             partitions = Arrays.copyOf(partitions, length);
             offsets = Arrays.copyOf(offsets, length);
             Arrays.fill(offsets, before, length, -1);
         }
-    }
-
-    private static long[] filled(int length) {
-        long[] offsets = new long[length];
-        Arrays.fill(offsets, -1);
-        return offsets;
     }
 }

@@ -34,7 +34,7 @@ final class RestoreCheck {
     private void onPartition(Op.Event event) {
         ends.put(partition(event), event.number("o"));
         if (event.string("topic").equals(mainTopic)) {
-            unwritten.add((int) event.number("k"));
+            unwritten.add(event.partition());
         }
         if (event.number("stable") < event.number("o")) {
             anomalies.add(

@@ -1,7 +1,6 @@
 package io.braid.chaos.check;
 
 import io.braid.chaos.history.Op;
-import io.braid.chaos.history.OpVisitor;
 import io.braid.chaos.history.Outcome;
 import java.util.HashMap;
 import java.util.List;
@@ -16,20 +15,20 @@ import java.util.function.Consumer;
 public final class Rollback implements Consumer<Op> {
     private static final String REASON = "after the restore point";
 
-    private final OpVisitor next;
+    private final Consumer<Op> next;
     private final Map<Integer, Long> restoredEnds = new HashMap<>();
 
     /** Null once the restore has passed, or if there is none. */
     private Op.Event point;
 
     /** @param restore all events of {@link Op#RESTORE}, in order */
-    public Rollback(List<Op.Event> restore, OpVisitor next) {
+    public Rollback(List<Op.Event> restore, Consumer<Op> next) {
         this.next = next;
         for (Op.Event event : restore) {
             if (event.kind().equals("point")) {
                 point = event;
             } else if (event.kind().equals("partition") && event.string("topic").equals(point.string("topic"))) {
-                restoredEnds.put((int) event.number("k"), event.number("o"));
+                restoredEnds.put(event.partition(), event.number("o"));
             }
         }
     }
@@ -40,13 +39,13 @@ public final class Rollback implements Consumer<Op> {
             point = null;
         }
         if (point == null || op.atMs() < point.number("s")) {
-            op.to(next);
+            next.accept(op);
         } else if (op instanceof Op.Send send) {
             rollBack(send);
         } else if (op instanceof Op.Poll poll) {
             rollBack(poll);
         } else if (op instanceof Op.Commit commit) {
-            next.onCommit(new Op.Commit(
+            next.accept(new Op.Commit(
                     commit.atMs(),
                     commit.process(),
                     commit.group(),
@@ -54,7 +53,7 @@ public final class Rollback implements Consumer<Op> {
                     commit.offset(),
                     Outcome.INFO));
         } else if (op instanceof Op.Transaction ended) {
-            next.onTransaction(new Op.Transaction(
+            next.accept(new Op.Transaction(
                     ended.atMs(),
                     ended.sentMs(),
                     ended.process(),
@@ -63,7 +62,7 @@ public final class Rollback implements Consumer<Op> {
                     outcome(ended.outcome(), ended.sentMs()),
                     REASON));
         } else {
-            op.to(next);
+            next.accept(op);
         }
     }
 
@@ -71,9 +70,9 @@ public final class Rollback implements Consumer<Op> {
     private void rollBack(Op.Send send) {
         Outcome outcome = outcome(send.outcome(), send.sentMs());
         if (outcome == Outcome.INFO && send.offset() >= 0 && send.offset() < end(send.partition())) {
-            next.onSend(send);
+            next.accept(send);
         } else {
-            next.onSend(new Op.Send(
+            next.accept(new Op.Send(
                     send.atMs(), send.sentMs(), send.process(), send.partition(), send.value(), outcome, -1, REASON));
         }
     }
@@ -81,7 +80,7 @@ public final class Rollback implements Consumer<Op> {
     private void rollBack(Op.Poll poll) {
         int kept = (int) Math.min(poll.values().size(), end(poll.partition()) - poll.offset());
         if (kept > 0) {
-            next.onPoll(new Op.Poll(
+            next.accept(new Op.Poll(
                     poll.atMs(),
                     poll.process(),
                     poll.poll(),

@@ -2,6 +2,8 @@ package io.braid.chaos.check;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Tracks the longest time without an acknowledgment for each partition under load. Pauses before the first fault are
@@ -45,10 +47,10 @@ final class WritePauses {
         return Math.max(0, calmMs);
     }
 
-    /** Returns the longest pause of each partition that acknowledged a write. */
-    Map<Integer, Pause> longest() {
+    /** Returns a figure of the longest pause of each partition that acknowledged a write. */
+    Map<Integer, Long> longest(Function<Pause, Long> figure) {
         lastAckMs.forEach((partition, ackMs) -> offer(partition, ackMs, lastSendMs.getOrDefault(partition, ackMs)));
-        return longest;
+        return longest.keySet().stream().collect(Collectors.toMap(key -> key, key -> figure.apply(longest.get(key))));
     }
 
     private void offer(int partition, long fromMs, long toMs) {

@@ -1,35 +1,32 @@
 package io.braid.chaos.cluster;
 
 import io.braid.perf.measure.Commands;
+import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.BraidNodes;
-import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.NodeSetup;
 import io.braid.perf.nodes.Ports;
-import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Braid nodes, each started by {@code bin/braid start}. The first three are also controllers. */
-public final class BraidMachines extends LocalCluster implements Machines {
+public final class BraidMachines extends Machines {
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration QUORUM_CHANGE_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(3);
+    private static final Pattern SHARD = Pattern.compile("\"shard\":\\s*(\\d+)");
 
-    private final Setup setup;
-    private final Ports ports;
-    private final Proxies proxies = new Proxies();
     private final Set<Integer> controllers = new TreeSet<>();
-    private final SmallDisk smallDisk;
     private final Optional<FaultyGateway> faulty;
 
     /** The traffic that passes through proxies and can therefore be cut. */
@@ -50,77 +47,32 @@ public final class BraidMachines extends LocalCluster implements Machines {
         FAULTY
     }
 
-    /**
-     * Configuration of the nodes.
-     *
-     * @param command the path of bin/braid
-     * @param directory the directory for data and logs
-     * @param heap the heap size of each node, in -Xmx syntax
-     * @param cuttable the part of the network that can be cut
-     * @param smallDiskMib the size of the last node's disk if mounting is allowed, or 0 for an ordinary directory
-     * @param gateways the kind of gateway
-     * @param settings the configuration of every node
-     */
-    public record Setup(
-            Path command,
-            Path directory,
-            int nodes,
-            String heap,
-            Network cuttable,
-            int smallDiskMib,
-            Gateways gateways,
-            Map<String, String> settings) {
-        public Setup {
-            settings = Map.copyOf(settings);
+    public BraidMachines(NodeSetup setup, Network cuttable, Gateways gateways, int smallDiskMib)
+            throws IOException, InterruptedException {
+        super(BraidNodes.cluster(setup, binding(cuttable, gateways)), smallDiskMib);
+        faulty = gateways == Gateways.FAULTY ? Optional.of(new FaultyGateway(this)) : Optional.empty();
+        controllers.addAll(BraidNodes.controllers(setup));
+        if (cuttable != Network.NOTHING) {
+            addProxies(Links.Lane.BROKER, Ports.BROKER);
+            addProxies(Links.Lane.CONTROLLER, Ports.CONTROLLER);
+            addProxies(Links.Lane.RAFT, Ports.RAFT);
+        }
+        if (cuttable == Network.ALL) {
+            addProxies(Links.Lane.KAFKA, Ports.KAFKA);
         }
     }
 
-    public BraidMachines(Setup setup) throws IOException, InterruptedException {
-        this(setup, Ports.free(setup.nodes()));
-    }
-
-    private BraidMachines(Setup setup, Ports ports) throws IOException, InterruptedException {
-        super(BraidNodes.cluster(
-                new BraidNodes.Setup(setup.command(), setup.directory(), setup.nodes(), setup.heap(), setup.settings()),
-                ports,
-                node -> setup.cuttable() == Network.NOTHING ? "127.0.0.1" : Proxies.host(node),
-                node -> setup.cuttable() == Network.ALL ? Proxies.host(node) : "127.0.0.1",
-                node -> switch (setup.gateways()) {
-                    case NONE -> "";
-                    case SOUND -> "127.0.0.1";
-                    case FAULTY -> Proxies.host(node);
-                }));
-        this.setup = setup;
-        this.ports = ports;
-        this.faulty = setup.gateways() == Gateways.FAULTY
-                ? Optional.of(new FaultyGateway(ports, setup.nodes()))
-                : Optional.empty();
-        this.smallDisk = new SmallDisk(data(setup.nodes()), setup.smallDiskMib());
-        IntStream.rangeClosed(1, BraidNodes.controllers(setup.nodes())).forEach(controllers::add);
-        for (int node = 1; node <= setup.nodes() && setup.cuttable() != Network.NOTHING; node++) {
-            proxies.add(node, Links.Lane.BROKER, ports.of(node, Ports.BROKER));
-            proxies.add(node, Links.Lane.CONTROLLER, ports.of(node, Ports.CONTROLLER));
-            proxies.add(node, Links.Lane.RAFT, ports.of(node, Ports.RAFT));
-            if (setup.cuttable() == Network.ALL) {
-                proxies.add(node, Links.Lane.KAFKA, ports.of(node, Ports.KAFKA));
-            }
-        }
-    }
-
-    /** Whether this machine supports network faults, which require connection owner lookup and all of 127/8. */
-    public static boolean networkCanBeCut() {
-        return SocketOwners.available() && System.getProperty("os.name").equals("Linux");
-    }
-
-    /** Returns the links between nodes. Changes have no effect unless the network can be cut. */
-    @Override
-    public Links links() {
-        return proxies.links();
-    }
-
-    /** Closes all connections between two nodes. */
-    public void drop(int a, int b) {
-        proxies.drop(a, b);
+    private static BraidNodes.Binding binding(Network cuttable, Gateways gateways) {
+        return (node, kind) -> {
+            boolean proxied =
+                    switch (kind) {
+                        case Ports.KAFKA -> cuttable == Network.ALL;
+                        case Ports.GATEWAY -> gateways == Gateways.FAULTY;
+                        default -> cuttable != Network.NOTHING;
+                    };
+            boolean omitted = kind == Ports.GATEWAY && gateways == Gateways.NONE;
+            return omitted ? "" : proxied ? hiddenHost(node) : BraidNodes.LOOPBACK;
+        };
     }
 
     /** Deletes all data of a stopped node. */
@@ -158,43 +110,30 @@ public final class BraidMachines extends LocalCluster implements Machines {
     public void replace(int removed, int successor) throws IOException, InterruptedException {
         retryQuorumChange("quorum", "remove", Integer.toString(removed));
         controllers.remove(removed);
-        retryQuorumChange("quorum", "add", BraidNodes.voters(ports, List.of(successor)));
+        retryQuorumChange("quorum", "add", BraidNodes.voters(ports(), List.of(successor)));
         controllers.add(successor);
+        controllers.stream()
+                .filter(node -> !BraidNodes.controllers(setup()).contains(node))
+                .forEach(node -> configure(node, BraidNodes.roles("broker,controller", ports(), controllers)));
         launch(successor);
         requireReady(successor, COPY_TIMEOUT);
         operateOrFail("shards", "drain", Integer.toString(removed), "--wait");
         operateOrFail("brokers", "remove", Integer.toString(removed));
     }
 
-    /** Returns the extra arguments for a node that was added as a controller later. */
-    private List<String> addedControllerArguments(int node) {
-        return node <= BraidNodes.controllers(setup.nodes()) || !controllers.contains(node)
-                ? List.of()
-                : List.of(
-                        "--set",
-                        "process.roles=broker,controller",
-                        "--set",
-                        "controller.quorum.voters=" + BraidNodes.voters(ports, controllers));
-    }
-
     /** Runs {@code bin/braid} against the running brokers, and throws if it fails. */
     public void operateOrFail(String... command) throws IOException, InterruptedException {
-        requireSuccess(operate(List.of(command), COPY_TIMEOUT), command);
+        requireSuccess(operate(COPY_TIMEOUT, command), command);
     }
 
     /** Retries a quorum change until it succeeds, because the quorum may temporarily have no leader. */
-    private void retryQuorumChange(String... command) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + QUORUM_CHANGE_TIMEOUT.toNanos();
-        Commands.Outcome outcome = quorum(List.of(command));
-        while (!outcome.ok() && System.nanoTime() < deadlineNs) {
-            Thread.sleep(200);
-            outcome = quorum(List.of(command));
-        }
-        requireSuccess(outcome, command);
+    private void retryQuorumChange(String... command) throws IOException {
+        requireSuccess(
+                Wait.forResult(QUORUM_CHANGE_TIMEOUT, 200, () -> quorum(command), Commands.Outcome::ok), command);
     }
 
-    private static void requireSuccess(Commands.Outcome outcome, String... command) throws IOException {
-        outcome.orThrow("braid " + String.join(" ", command) + " exited with " + outcome.status());
+    private static String requireSuccess(Commands.Outcome outcome, String... command) throws IOException {
+        return outcome.orThrow("braid " + String.join(" ", command) + " exited with " + outcome.status());
     }
 
     /**
@@ -206,30 +145,57 @@ public final class BraidMachines extends LocalCluster implements Machines {
     @Override
     public String fillDisk() throws IOException, InterruptedException {
         if (smallDisk.mounted()) {
-            smallDisk.fill();
-            return "filled";
+            return super.fillDisk();
         }
-        int node = size();
-        stop(node);
-        launch(node, List.of("--set", "log.min.free.bytes=" + Long.MAX_VALUE / 2));
+        restartLastNode(Map.of("log.min.free.bytes", Long.toString(Long.MAX_VALUE / 2)));
         return "restarted with an unreachable free-space threshold, because no disk can be mounted here";
     }
 
     @Override
     public void emptyDisk() throws IOException, InterruptedException {
         if (smallDisk.mounted()) {
-            smallDisk.release();
+            super.emptyDisk();
         } else {
-            stop(size());
-            launch(size());
+            restartLastNode(Map.of());
         }
+    }
+
+    private void restartLastNode(Map<String, String> overrides) throws IOException, InterruptedException {
+        stop(size());
+        configure(size(), overrides);
+        launch(size());
+    }
+
+    /**
+     * Starts moving one shard, without waiting for completion. If every node holds a replica, the move changes only the
+     * preferred leader.
+     *
+     * @param chance a random number that selects the shard and its targets
+     * @return a description of the move
+     */
+    public String moveShard(int chance, int replicas) throws IOException, InterruptedException {
+        String list = operate(COMMAND_TIMEOUT, "shards", "list", "--json").output();
+        List<String> shards =
+                SHARD.matcher(list).results().map(found -> found.group(1)).toList();
+        if (shards.isEmpty()) {
+            return "skipping move: cannot list shards: " + list;
+        }
+        String shard = shards.get(chance % shards.size());
+        List<Integer> nodes = new ArrayList<>(setup().ids());
+        Collections.shuffle(nodes, new Random(chance));
+        String to = commas(nodes.subList(0, replicas));
+        Commands.Outcome outcome = operate(COMMAND_TIMEOUT, "shards", "move", shard, "--to", to);
+        return "moving shard " + shard + " to " + to + (outcome.ok() ? "" : ": " + outcome.output());
+    }
+
+    private static String commas(List<Integer> nodes) {
+        return nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
     /** Takes a restore point and returns its id. Any thread may call this. */
     public String backUp() throws IOException, InterruptedException {
-        Commands.Outcome outcome = braid(List.of("backup", "create", "--quick", "--bootstrap", bootstrap()));
-        requireSuccess(outcome, "backup", "create");
-        Matcher point = Pattern.compile("point=(\\S+)").matcher(outcome.output());
+        Commands.Outcome outcome = braid(COMMAND_TIMEOUT, "backup", "create", "--quick", "--bootstrap", bootstrap());
+        Matcher point = Pattern.compile("point=(\\S+)").matcher(requireSuccess(outcome, "backup", "create"));
         if (!point.find()) {
             throw new IOException("braid backup create named no restore point: " + outcome.output());
         }
@@ -238,73 +204,36 @@ public final class BraidMachines extends LocalCluster implements Machines {
 
     /** Restores a point into the empty directories of all nodes. */
     public void restore(String point) throws IOException, InterruptedException {
-        String brokers =
-                IntStream.rangeClosed(1, size()).mapToObj(Integer::toString).collect(Collectors.joining(","));
-        for (int node = 1; node <= size(); node++) {
-            List<String> arguments = new ArrayList<>(
-                    List.of("restore", "--from", setup.settings().get(SharedStore.URL), "--point", point));
-            arguments.addAll(List.of("--cluster-id", "restored", "--brokers", brokers, "--resume-retention"));
+        List<String> source = List.of("--from", setup().settings().get(SharedStore.URL), "--point", point);
+        List<String> target = List.of("--cluster-id", "restored", "--brokers", commas(setup().ids()));
+        for (int node : setup().ids()) {
             List<String> start = command(node);
-            arguments.addAll(start.subList(start.indexOf("start") + 1, start.size()));
-            requireSuccess(braid(arguments, COPY_TIMEOUT), "restore");
+            List<String> nodeOptions = start.subList(start.indexOf("start") + 1, start.size());
+            requireSuccess(
+                    braid(COPY_TIMEOUT, "restore", source, target, "--resume-retention", nodeOptions), "restore");
         }
     }
 
     /** Runs {@code bin/braid} against a running controller. */
-    Commands.Outcome quorum(List<String> arguments) throws IOException, InterruptedException {
-        int controller = controllers.stream()
-                .filter(id -> runs(id) && !paused(id))
-                .findFirst()
-                .orElse(1);
-        List<String> all = new ArrayList<>(arguments);
-        all.addAll(List.of("--controller", "127.0.0.1:" + ports.of(controller, Ports.CONTROLLER)));
-        return braid(all);
+    private Commands.Outcome quorum(String... command) throws IOException, InterruptedException {
+        int controller = controllers.stream().filter(this::responds).findFirst().orElse(1);
+        return braid(COMMAND_TIMEOUT, List.of(command), "--controller", ports().address(controller, Ports.CONTROLLER));
     }
 
-    /** Runs {@code bin/braid} against the running brokers. */
-    Commands.Outcome operate(List<String> arguments) throws IOException, InterruptedException {
-        return operate(arguments, COMMAND_TIMEOUT);
+    /** Runs {@code bin/braid} against the running brokers, or against all if none is running. */
+    private Commands.Outcome operate(Duration timeout, String... command) throws IOException, InterruptedException {
+        List<Integer> running = setup().ids().stream().filter(this::responds).toList();
+        String addresses = running.isEmpty() ? bootstrap() : ports().addresses(running, Ports.KAFKA);
+        return braid(timeout, List.of(command), "--bootstrap", addresses);
     }
 
-    private Commands.Outcome operate(List<String> arguments, Duration timeout)
-            throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(arguments);
-        all.addAll(List.of("--bootstrap", running()));
-        return braid(all, timeout);
-    }
-
-    /** Returns the addresses of the running nodes, or of all nodes if none is running. */
-    private String running() {
-        String running = IntStream.rangeClosed(1, size())
-                .filter(id -> runs(id) && !paused(id))
-                .mapToObj(id -> "127.0.0.1:" + ports.of(id, Ports.KAFKA))
-                .collect(Collectors.joining(","));
-        return running.isEmpty() ? bootstrap() : running;
-    }
-
-    Commands.Outcome braid(List<String> arguments) throws IOException, InterruptedException {
-        return braid(arguments, COMMAND_TIMEOUT);
-    }
-
-    Commands.Outcome braid(List<String> arguments, Duration timeout) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(setup.command().toString()));
-        command.addAll(arguments);
-        return Commands.run(timeout, command, Map.of("BRAID_BUILD", "off"));
+    private boolean responds(int node) {
+        return runs(node) && !paused(node);
     }
 
     @Override
     public void close() {
         super.close();
         faulty.ifPresent(FaultyGateway::close);
-        proxies.close();
-        smallDisk.close();
-    }
-
-    @Override
-    public void launch(int node, List<String> more) throws IOException {
-        List<String> arguments = new ArrayList<>(addedControllerArguments(node));
-        arguments.addAll(more);
-        super.launch(node, arguments);
-        proxies.launched(node, pid(node));
     }
 }

@@ -14,9 +14,13 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListPartitionReassignmentsResult;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -27,8 +31,10 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.InterruptException;
 
 /** Admin requests that a run sends to the cluster. Every call has a timeout. Used by one thread. */
 public final class ClusterAdmin implements AutoCloseable {
@@ -57,18 +63,16 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /** Creates a topic, retrying while the nodes are starting. */
-    public void createTopic(String topic, int partitions, int replicas, int minInSync) throws InterruptedException {
+    public void createTopic(String topic, int partitions, int replicas, int minInSync) {
         NewTopic wanted = new NewTopic(topic, Optional.of(partitions), Optional.of((short) replicas))
                 .configs(Map.of("min.insync.replicas", Integer.toString(minInSync)));
-        long deadlineNs = System.nanoTime() + CREATION.toNanos();
-        while (!await(admin.createTopics(List.of(wanted)).all()).done()) {
-            if (partitions(Set.of(topic)).size() == partitions) {
-                return; // The topic was created, but the response was late.
-            }
-            if (System.nanoTime() > deadlineNs) {
-                throw new KafkaException("cannot create topic " + topic);
-            }
-            Thread.sleep(200);
+        // The topic may have been created although the response was late.
+        if (!Wait.until(
+                CREATION,
+                200,
+                () -> succeeds(admin.createTopics(List.of(wanted)).all())
+                        || partitions(topic).size() == partitions)) {
+            throw new KafkaException("cannot create topic " + topic);
         }
     }
 
@@ -77,7 +81,7 @@ public final class ClusterAdmin implements AutoCloseable {
      *
      * @return false on timeout
      */
-    public boolean awaitWritten(String topic, int partitions, Duration timeout) throws InterruptedException {
+    public boolean awaitWritten(String topic, int partitions, Duration timeout) {
         List<TopicPartition> all = Clients.partitions(topic, partitions);
         return Wait.until(timeout, 100, () -> {
             Map<TopicPartition, Long> ends = endOffsets(all, IsolationLevel.READ_UNCOMMITTED);
@@ -86,46 +90,42 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /** Returns the end offsets of the partitions, or an empty map if a request fails. */
-    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, IsolationLevel isolation)
-            throws InterruptedException {
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, IsolationLevel isolation) {
         Map<TopicPartition, OffsetSpec> latest =
                 partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
         Map<TopicPartition, Long> ends = new HashMap<>();
         await(admin.listOffsets(latest, new ListOffsetsOptions(isolation)).all())
-                .value()
                 .orElse(Map.of())
                 .forEach((partition, end) -> ends.put(partition, end.offset()));
         return ends;
     }
 
     /** Returns a group's committed offsets, or empty if the request fails. */
-    public Optional<Map<TopicPartition, OffsetAndMetadata>> groupOffsets(String group) throws InterruptedException {
-        return await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-                .value();
+    public Optional<Map<TopicPartition, OffsetAndMetadata>> groupOffsets(String group) {
+        return await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
     }
 
     /** Returns the node of the active controller, if known. */
-    public Optional<Integer> controllerLeader() throws InterruptedException {
+    public Optional<Integer> controllerLeader() {
         return await(admin.describeMetadataQuorum().quorumInfo())
-                .value()
                 .map(quorum -> quorum.leaderId())
                 .filter(id -> id > 0);
     }
 
     /** Returns the leader of each partition of the topic that has one. */
-    public List<Integer> leaders(String topic) throws InterruptedException {
-        return partitions(Set.of(topic)).stream()
+    public List<Integer> leaders(String topic) {
+        return partitions(topic).stream()
                 .filter(partition -> partition.leader() != null)
                 .map(partition -> partition.leader().id())
                 .collect(Collectors.toList());
     }
 
     /** Returns the ISR of each partition that this node leads. */
-    public List<Set<Integer>> inSyncWhereLeading(String topic, int node) throws InterruptedException {
-        return partitions(Set.of(topic)).stream()
+    public List<Set<Integer>> inSyncWhereLeading(String topic, int node) {
+        return partitions(topic).stream()
                 .filter(partition ->
                         partition.leader() != null && partition.leader().id() == node)
-                .map(partition -> partition.isr().stream().map(n -> n.id()).collect(Collectors.toSet()))
+                .map(partition -> Set.copyOf(ids(partition.isr())))
                 .collect(Collectors.toList());
     }
 
@@ -136,39 +136,34 @@ public final class ClusterAdmin implements AutoCloseable {
     }
 
     /** Requests a move, and returns whether the cluster has accepted it. */
-    public boolean tryReassign(TopicPartition partition, List<Integer> replicas) throws InterruptedException {
-        return await(reassign(partition, Optional.of(replicas))).done();
+    public boolean tryReassign(TopicPartition partition, List<Integer> replicas) {
+        return succeeds(reassign(partition, Optional.of(replicas)));
     }
 
     /** Returns a partition's replicas, or none if the request fails. */
-    public List<Integer> replicas(TopicPartition partition) throws InterruptedException {
-        return partitions(Set.of(partition.topic())).stream()
+    public List<Integer> replicas(TopicPartition partition) {
+        return partitions(partition.topic()).stream()
                 .filter(info -> info.partition() == partition.partition())
-                .flatMap(info -> info.replicas().stream())
-                .map(node -> node.id())
+                .flatMap(info -> ids(info.replicas()).stream())
                 .toList();
     }
 
     /** Returns whether a partition has these replicas and is not moving. */
-    public boolean isAssigned(TopicPartition partition, List<Integer> replicas) throws InterruptedException {
-        return replicas(partition).equals(replicas)
-                && await(admin.listPartitionReassignments(Set.of(partition)).reassignments())
-                        .value()
-                        .filter(Map::isEmpty)
-                        .isPresent();
+    public boolean isAssigned(TopicPartition partition, List<Integer> replicas) {
+        return replicas(partition).equals(replicas) && isEmpty(admin.listPartitionReassignments(Set.of(partition)));
     }
 
     /** Waits until no partition is moving. Returns false on timeout. */
-    public boolean awaitReassignments(Duration timeout) throws InterruptedException {
-        return Wait.until(
-                timeout, 100, () -> await(admin.listPartitionReassignments().reassignments())
-                        .value()
-                        .filter(Map::isEmpty)
-                        .isPresent());
+    public boolean awaitReassignments(Duration timeout) {
+        return Wait.until(timeout, 100, () -> isEmpty(admin.listPartitionReassignments()));
+    }
+
+    private static boolean isEmpty(ListPartitionReassignmentsResult moves) {
+        return await(moves.reassignments()).filter(Map::isEmpty).isPresent();
     }
 
     /** Triggers a preferred or unclean leader election for all partitions. */
-    public void elect(ElectionType type) throws InterruptedException {
+    public void elect(ElectionType type) {
         await(admin.electLeaders(type, null).all());
     }
 
@@ -177,14 +172,8 @@ public final class ClusterAdmin implements AutoCloseable {
      *
      * @return a description of the problem on timeout, otherwise empty
      */
-    public Optional<String> awaitInSync(Duration timeout) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        Optional<String> missing = missing();
-        while (missing.isPresent() && System.nanoTime() < deadlineNs) {
-            Thread.sleep(100);
-            missing = missing();
-        }
-        return missing;
+    public Optional<String> awaitInSync(Duration timeout) {
+        return Wait.forResult(timeout, 100, this::missing, Optional::isEmpty);
     }
 
     /**
@@ -192,31 +181,22 @@ public final class ClusterAdmin implements AutoCloseable {
      *
      * @return a description of the problem on timeout, otherwise empty
      */
-    public Optional<String> awaitControllers(Set<Integer> wanted, Duration timeout) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + timeout.toNanos();
-        long goal = Long.MAX_VALUE;
-        while (true) {
-            Optional<QuorumInfo> quorum =
-                    await(admin.describeMetadataQuorum().quorumInfo()).value();
-            if (quorum.isPresent()) {
-                goal = Math.min(goal, quorum.get().highWatermark());
-            }
-            Optional<String> missing = missing(quorum, wanted, goal);
-            if (missing.isEmpty() || System.nanoTime() > deadlineNs) {
-                return missing;
-            }
-            Thread.sleep(100);
-        }
+    public Optional<String> awaitControllers(Set<Integer> wanted, Duration timeout) {
+        LongAccumulator goal = new LongAccumulator(Math::min, Long.MAX_VALUE);
+        return Wait.forResult(timeout, 100, () -> missing(wanted, goal), Optional::isEmpty);
     }
 
-    private static Optional<String> missing(Optional<QuorumInfo> quorum, Set<Integer> wanted, long goal) {
+    /** @param goal the first high watermark, which every voter must reach */
+    private Optional<String> missing(Set<Integer> wanted, LongAccumulator goal) {
+        Optional<QuorumInfo> quorum = await(admin.describeMetadataQuorum().quorumInfo());
+        quorum.ifPresent(info -> goal.accumulate(info.highWatermark()));
         if (quorum.isEmpty() || quorum.get().leaderId() <= 0) {
             return Optional.of("no active controller");
         }
         long recentMs = System.currentTimeMillis() - FETCH_TIMEOUT_MS;
         List<Integer> there = quorum.get().voters().stream()
                 .filter(voter -> voter.replicaId() == quorum.get().leaderId()
-                        || (voter.logEndOffset() >= goal
+                        || (voter.logEndOffset() >= goal.get()
                                 && voter.lastFetchTimestamp().orElse(-1) > recentMs))
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .sorted()
@@ -233,19 +213,17 @@ public final class ClusterAdmin implements AutoCloseable {
         admin.close(Duration.ofSeconds(5));
     }
 
-    private Optional<String> missing() throws InterruptedException {
-        Optional<Set<String>> topics = await(
-                        admin.listTopics(new org.apache.kafka.clients.admin.ListTopicsOptions().listInternal(true))
-                                .names())
-                .value();
-        if (topics.isEmpty() || topics.get().isEmpty()) {
+    private Optional<String> missing() {
+        ListTopicsResult listed = admin.listTopics(new ListTopicsOptions().listInternal(true));
+        Set<String> topics = await(listed.names()).orElse(Set.of());
+        if (topics.isEmpty()) {
             return Optional.of("cannot list topics");
         }
-        List<String> names = topics.get().stream()
+        List<String> names = topics.stream()
                 .filter(topic -> ignoredPrefixes.stream().noneMatch(topic::startsWith))
                 .toList();
         Optional<Map<String, TopicDescription>> described =
-                await(admin.describeTopics(names).allTopicNames()).value();
+                await(admin.describeTopics(names).allTopicNames());
         if (described.isEmpty()) {
             return Optional.of("cannot describe topics");
         }
@@ -254,28 +232,36 @@ public final class ClusterAdmin implements AutoCloseable {
                 .filter(p -> p.leader() == null || p.isr().size() < p.replicas().size())
                 .forEach(p -> lacking.add(topic + "-" + p.partition() + " leader="
                         + (p.leader() == null ? "none" : p.leader().id()) + " in-sync="
-                        + p.isr().stream().map(n -> n.id()).collect(Collectors.toList()))));
+                        + ids(p.isr()))));
         return lacking.isEmpty()
                 ? Optional.empty()
                 : Optional.of(lacking.size() + " partitions not in sync: "
                         + lacking.stream().limit(5).collect(Collectors.joining(", ")));
     }
 
-    private List<TopicPartitionInfo> partitions(Collection<String> topics) throws InterruptedException {
-        return await(admin.describeTopics(topics).allTopicNames()).value().stream()
-                .flatMap(described -> described.values().stream())
-                .flatMap(description -> description.partitions().stream())
-                .collect(Collectors.toList());
+    static List<Integer> ids(List<Node> nodes) {
+        return nodes.stream().map(Node::id).toList();
     }
 
-    /** @param value empty if the call failed or returned null */
-    private record CallResult<T>(boolean done, Optional<T> value) {}
+    private List<TopicPartitionInfo> partitions(String topic) {
+        return await(admin.describeTopics(List.of(topic)).allTopicNames())
+                .map(described -> described.get(topic).partitions())
+                .orElse(List.of());
+    }
 
-    private static <T> CallResult<T> await(KafkaFuture<T> future) throws InterruptedException {
+    /** Returns whether a request without a result succeeds. */
+    private static boolean succeeds(KafkaFuture<Void> response) {
+        return await(response.thenApply(nothing -> true)).isPresent();
+    }
+
+    /** Returns the result, or empty if the request fails. */
+    private static <T> Optional<T> await(KafkaFuture<T> response) {
         try {
-            return new CallResult<>(true, Optional.ofNullable(future.get(CALL_SECONDS, TimeUnit.SECONDS)));
+            return Optional.ofNullable(response.get(CALL_SECONDS, TimeUnit.SECONDS));
         } catch (ExecutionException | TimeoutException e) {
-            return new CallResult<>(false, Optional.empty());
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
         }
     }
 }

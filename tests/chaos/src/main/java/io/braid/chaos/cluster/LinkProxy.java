@@ -3,12 +3,12 @@ package io.braid.chaos.cluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntBinaryOperator;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A proxy for one listener of one node. It identifies the source node of each connection and forwards bytes according
@@ -26,14 +26,14 @@ final class LinkProxy implements AutoCloseable {
     private final int node;
     private final InetSocketAddress target;
     private final IntBinaryOperator owner;
-    private final ServerSocket listener;
+    private final Acceptor listener;
     private final Set<Pair> pairs = ConcurrentHashMap.newKeySet();
 
     /** @param oneLeft whether the connection is half-open: one end has closed without the other noticing */
     private record Pair(int from, Socket client, Socket server, AtomicBoolean oneLeft) {
         void close() {
-            closeQuietly(client);
-            closeQuietly(server);
+            Utils.closeQuietly(client, "client socket");
+            Utils.closeQuietly(server, "server socket");
         }
     }
 
@@ -51,14 +51,11 @@ final class LinkProxy implements AutoCloseable {
         this.node = node;
         this.target = target;
         this.owner = owner;
-        this.listener = new ServerSocket();
-        listener.setReuseAddress(true);
-        listener.bind(listen, 1024);
-        thread("accept-" + node + "-" + lane, this::accept);
+        this.listener = new Acceptor("link-" + node + "-" + lane, listen, this::connect);
     }
 
     int port() {
-        return listener.getLocalPort();
+        return listener.port();
     }
 
     /** Counts the half-open connections. */
@@ -73,26 +70,11 @@ final class LinkProxy implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            listener.close();
-        } catch (IOException e) {
-            // The listener stops accepting either way.
-        }
+        listener.close();
         pairs.forEach(Pair::close);
     }
 
-    private void accept() {
-        while (!listener.isClosed()) {
-            try {
-                Socket client = listener.accept();
-                thread("link-" + node + "-" + lane, () -> connect(client));
-            } catch (IOException e) {
-                // The listener or the new connection was closed.
-            }
-        }
-    }
-
-    private void connect(Socket client) {
+    private void connect(Socket client) throws InterruptedException {
         int from = owner.applyAsInt(client.getPort(), client.getLocalPort());
         Socket server = new Socket();
         Pair pair = new Pair(from, client, server, new AtomicBoolean());
@@ -103,17 +85,15 @@ final class LinkProxy implements AutoCloseable {
             client.setTcpNoDelay(true);
             server.setTcpNoDelay(true);
             server.connect(target, 5_000);
-            thread("back-" + node + "-" + lane, () -> pump(pair, server, client, node, from));
+            Acceptor.start("back-" + node + "-" + lane, () -> pump(pair, server, client, node, from));
             pump(pair, client, server, from, node);
         } catch (IOException e) {
             pair.close();
             pairs.remove(pair);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
-    private void pump(Pair pair, Socket in, Socket out, int from, int to) {
+    private void pump(Pair pair, Socket in, Socket out, int from, int to) throws InterruptedException {
         byte[] chunk = new byte[CHUNK];
         boolean arrives = true;
         try {
@@ -131,13 +111,11 @@ final class LinkProxy implements AutoCloseable {
                 links.awaitBothWays(from, to, lane);
                 in.setSoLinger(true, 0);
             } else if (!arrives && pair.oneLeft().compareAndSet(false, true)) {
-                closeQuietly(in);
+                Utils.closeQuietly(in, "socket");
                 return;
             }
         } catch (IOException e) {
             // The other pump or a reset closed the socket.
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
         pair.close();
         pairs.remove(pair);
@@ -150,19 +128,5 @@ final class LinkProxy implements AutoCloseable {
         } catch (IOException e) {
             return -1;
         }
-    }
-
-    private static void closeQuietly(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // The socket is closed either way.
-        }
-    }
-
-    private static void thread(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 }

@@ -1,7 +1,9 @@
 package io.braid.chaos.cluster;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -16,7 +18,7 @@ public final class Links {
 
     private record Direction(int from, int to, Lane lane) {}
 
-    private final Map<Direction, Boolean> cut = new HashMap<>();
+    private final Set<Direction> cut = new HashSet<>();
     private final Map<Direction, Long> delayMs = new HashMap<>();
     private final Set<Direction> silent = new HashSet<>();
 
@@ -30,28 +32,22 @@ public final class Links {
     }
 
     /** Holds back all bytes in this direction, in all lanes, until the link heals. */
-    public void cut(int from, int to) {
-        for (Lane lane : Lane.values()) {
-            cut(from, to, lane);
-        }
+    public synchronized void cut(int from, int to) {
+        cut.addAll(allLanes(from, to));
     }
 
     public synchronized void cut(int from, int to, Lane lane) {
-        cut.put(new Direction(from, to, lane), true);
+        cut.add(new Direction(from, to, lane));
     }
 
     /** Silently drops all bytes in this direction, in all lanes. */
     public synchronized void silence(int from, int to) {
-        for (Lane lane : Lane.values()) {
-            silent.add(new Direction(from, to, lane));
-        }
+        silent.addAll(allLanes(from, to));
     }
 
     /** Adds latency in this direction. */
     public synchronized void delay(int from, int to, long ms) {
-        for (Lane lane : Lane.values()) {
-            delayMs.put(new Direction(from, to, lane), ms);
-        }
+        allLanes(from, to).forEach(direction -> delayMs.put(direction, ms));
     }
 
     /** Restores all links. */
@@ -64,12 +60,14 @@ public final class Links {
 
     /** Restores this direction. */
     public synchronized void heal(int from, int to) {
-        for (Lane lane : Lane.values()) {
-            cut.remove(new Direction(from, to, lane));
-            delayMs.remove(new Direction(from, to, lane));
-            silent.remove(new Direction(from, to, lane));
-        }
+        List.of(cut, delayMs.keySet(), silent).forEach(faulty -> faulty.removeAll(allLanes(from, to)));
         notifyAll();
+    }
+
+    private static List<Direction> allLanes(int from, int to) {
+        return Arrays.stream(Lane.values())
+                .map(lane -> new Direction(from, to, lane))
+                .toList();
     }
 
     /** Whether bytes in this direction are dropped. */
@@ -86,10 +84,10 @@ public final class Links {
         Direction direction = new Direction(from, to, lane);
         long ms;
         synchronized (this) {
-            while (cut.containsKey(direction)) {
+            while (cut.contains(direction)) {
                 wait();
             }
-            if (silent.contains(direction)) {
+            if (isSilent(from, to, lane)) {
                 return false;
             }
             ms = delayMs.getOrDefault(direction, 0L);
@@ -102,9 +100,7 @@ public final class Links {
 
     /** Blocks until neither direction drops packets, as a TCP handshake does. */
     synchronized void awaitBothWays(int from, int to, Lane lane) throws InterruptedException {
-        Direction there = new Direction(from, to, lane);
-        Direction back = new Direction(to, from, lane);
-        while (silent.contains(there) || silent.contains(back)) {
+        while (isSilent(from, to, lane) || isSilent(to, from, lane)) {
             wait();
         }
     }

@@ -1,59 +1,116 @@
 package io.braid.chaos.cluster;
 
-import io.braid.perf.nodes.NodeCluster;
+import io.braid.perf.nodes.BraidNodes;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A Braid or Apache Kafka cluster that supports machine failures. Every node is both broker and controller. Used by one
- * thread.
+ * A Braid or Apache Kafka cluster that supports machine failures. Used by one thread, except for the proxies' owner
+ * lookups.
+ *
+ * <p>A listener whose traffic can be cut binds to 127.0.1.ID, and has a proxy on the same port at the advertised
+ * address 127.0.0.1.
  */
-public interface Machines extends NodeCluster {
+public abstract class Machines extends LocalCluster {
 
-    /** Starts nodes 1 to {@code first} and waits until they are ready. The remaining nodes are spares. */
-    void start(int first) throws IOException, InterruptedException;
+    private final Links links = new Links();
+    private final Map<Integer, List<LinkProxy>> proxies = new HashMap<>();
+    private final Map<Integer, Long> pids = new ConcurrentHashMap<>();
+    final SmallDisk smallDisk;
 
-    /** The network between nodes, and between them and their clients. */
-    Links links();
+    /** @param smallDiskMib the size of the last node's disk if mounting is allowed, or 0 for an ordinary directory */
+    protected Machines(LocalCluster nodes, int smallDiskMib) throws InterruptedException {
+        super(nodes);
+        smallDisk = new SmallDisk(nodes.data(nodes.size()), smallDiskMib);
+    }
 
-    /** Sends SIGKILL and waits for the process to exit. */
-    void kill(int node) throws InterruptedException;
+    /** Whether this machine supports network faults, which require connection owner lookup and all of 127/8. */
+    public static boolean networkCanBeCut() {
+        return SocketOwners.available() && System.getProperty("os.name").equals("Linux");
+    }
 
-    /** Sends SIGSTOP. */
-    void pause(int node) throws IOException, InterruptedException;
+    /** Returns the address to which a node's listeners bind if they have proxies. */
+    static String hiddenHost(int node) {
+        return "127.0.1." + node;
+    }
 
-    /** Sends SIGCONT. */
-    void resume(int node) throws IOException, InterruptedException;
+    /** Starts a proxy for one listener of every node. */
+    final void addProxies(Links.Lane lane, int kind) throws IOException {
+        for (int node : setup().ids()) {
+            var listen = new InetSocketAddress(BraidNodes.LOOPBACK, ports().of(node, kind));
+            var target = new InetSocketAddress(hiddenHost(node), listen.getPort());
+            proxies.computeIfAbsent(node, n -> new ArrayList<>())
+                    .add(new LinkProxy(
+                            links, lane, node, listen, target, (local, remote) -> owner(local, remote, pids)));
+        }
+    }
 
-    boolean runs(int node);
+    /** Returns the node that owns a connection, or {@link Links#CLIENTS}. */
+    static int owner(int localPort, int remotePort, Map<Integer, Long> pids) {
+        return SocketOwners.find(localPort, remotePort, pids.keySet().stream(), pids::get)
+                .orElse(Links.CLIENTS);
+    }
 
-    /** Returns the node's data directory. */
-    Path data(int node);
+    /** The network between nodes, and between them and their clients. It affects only the listeners with proxies. */
+    public final Links links() {
+        return links;
+    }
 
-    /** Returns the file with the node's standard output and error since its first start. */
-    Path log(int node);
+    /** Closes all connections between two nodes. */
+    public final void drop(int a, int b) {
+        proxies.getOrDefault(a, List.of()).forEach(proxy -> proxy.drop(b));
+        proxies.getOrDefault(b, List.of()).forEach(proxy -> proxy.drop(a));
+    }
+
+    @Override
+    public void launch(int node) throws IOException {
+        super.launch(node);
+        pids.put(node, pid(node));
+    }
 
     /**
      * Exhausts the last node's disk space.
      *
      * @return a description of the method used, or empty if unsupported on this machine
      */
-    String fillDisk() throws IOException, InterruptedException;
+    public String fillDisk() throws IOException, InterruptedException {
+        if (!smallDisk.mounted()) {
+            return "";
+        }
+        smallDisk.fill();
+        return "filled";
+    }
 
     /** Undoes {@link #fillDisk}. */
-    void emptyDisk() throws IOException, InterruptedException;
+    public void emptyDisk() throws IOException, InterruptedException {
+        smallDisk.release();
+    }
 
     /**
      * Starts a stopped node with an empty data directory, including any required operator steps.
      *
      * @throws IOException if the cluster rejects a step
      */
-    void startEmpty(int node) throws IOException, InterruptedException;
+    public abstract void startEmpty(int node) throws IOException, InterruptedException;
 
     /**
      * Replaces a permanently stopped node. Returns after the new node has the data and the old node is unregistered.
      *
      * @throws IOException if the cluster rejects a step
      */
-    void replace(int removed, int successor) throws IOException, InterruptedException;
+    public abstract void replace(int removed, int successor) throws IOException, InterruptedException;
+
+    @Override
+    public void close() {
+        super.close();
+        proxies.values().forEach(each -> each.forEach(LinkProxy::close));
+        smallDisk.close();
+    }
 }

@@ -1,12 +1,12 @@
 package io.braid.chaos.cluster;
 
+import io.braid.chaos.load.Clients;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class PartitionMoves {
     private final ClusterAdmin admin;
     private final int nodes;
-    private final int replicas;
+    public final int replicas;
     private final List<List<TopicPartition>> topics = new ArrayList<>();
     private final Set<String> movedOnce = new HashSet<>();
 
@@ -25,9 +25,7 @@ public final class PartitionMoves {
     }
 
     public void add(String topic, int partitions) {
-        topics.add(IntStream.range(0, partitions)
-                .mapToObj(index -> new TopicPartition(topic, index))
-                .collect(Collectors.toList()));
+        topics.add(new ArrayList<>(Clients.partitions(topic, partitions)));
     }
 
     /** Adds a topic whose partitions move only once, so that each partition of a view has their records in order. */

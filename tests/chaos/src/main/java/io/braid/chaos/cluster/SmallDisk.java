@@ -7,8 +7,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 
 /**
  * A node's data directory on a small tmpfs that can be filled. Falls back to an ordinary directory if mounting is not
@@ -23,10 +21,9 @@ final class SmallDisk implements AutoCloseable {
     private final boolean mounted;
 
     /** @param mib the size, or 0 to skip mounting */
-    SmallDisk(Path directory, int mib) throws IOException, InterruptedException {
+    SmallDisk(Path directory, int mib) throws InterruptedException {
         this.directory = directory;
         this.filler = directory.resolve("filler");
-        Files.createDirectories(directory);
         mounted = mib > 0 && mount(mib);
     }
 
@@ -74,7 +71,7 @@ final class SmallDisk implements AutoCloseable {
     public void close() {
         if (mounted) {
             try {
-                Commands.run(MOUNT, List.of("umount", "-l", directory.toString()), Map.of());
+                Commands.run(MOUNT, "umount", "-l", directory);
             } catch (IOException e) {
                 // The mount remains until the next reboot.
             } catch (InterruptedException e) {
@@ -85,10 +82,8 @@ final class SmallDisk implements AutoCloseable {
 
     private boolean mount(int mib) throws InterruptedException {
         try {
-            return Commands.run(
-                            MOUNT,
-                            List.of("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "tmpfs", directory.toString()),
-                            Map.of())
+            Files.createDirectories(directory);
+            return Commands.run(MOUNT, "mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "tmpfs", directory)
                     .ok();
         } catch (IOException e) {
             return false;

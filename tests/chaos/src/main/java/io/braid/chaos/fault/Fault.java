@@ -1,13 +1,12 @@
 package io.braid.chaos.fault;
 
-import java.util.Arrays;
+import io.braid.perf.measure.Named;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A kind of fault. Each fault ends by itself or is healed after its duration. */
-public enum Fault {
+public enum Fault implements Named {
     KILL(8, 200, 9_000, "kill -9 of a node, then a delayed restart"),
     KILL_CONTROLLER(6, 200, 6_000, "kill -9 of the active controller's node"),
     KILL_ALL(2, 200, 4_000, "kill -9 of all nodes"),
@@ -26,37 +25,16 @@ public enum Fault {
     STORE(0, 500, 10_000, "makes the object store unavailable, alongside the other faults"),
     REASSIGN(0, 0, 0, "moves a partition to another shard, every few seconds and alongside the other faults");
 
-    private final int weight;
-    private final int minDurationMs;
-    private final int maxDurationMs;
-    private final String description;
+    final int weight;
+    final int minDurationMs;
+    final int maxDurationMs;
+    public final String description;
 
     Fault(int weight, int minDurationMs, int maxDurationMs, String description) {
         this.weight = weight;
         this.minDurationMs = minDurationMs;
         this.maxDurationMs = maxDurationMs;
         this.description = description;
-    }
-
-    int weight() {
-        return weight;
-    }
-
-    int minDurationMs() {
-        return minDurationMs;
-    }
-
-    int maxDurationMs() {
-        return maxDurationMs;
-    }
-
-    public String description() {
-        return description;
-    }
-
-    /** Returns the command-line name, such as {@code kill-controller}. */
-    public String text() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Whether the fault requires a network that can be cut. */
@@ -66,12 +44,8 @@ public enum Fault {
 
     /** Whether the fault applies to any cluster of Kafka-compatible processes. */
     public boolean isProcessFault() {
-        return this == KILL
-                || this == KILL_CONTROLLER
-                || this == KILL_ALL
-                || this == RESTART
-                || this == PAUSE
-                || this == ELECT;
+        return EnumSet.of(KILL, KILL_CONTROLLER, KILL_ALL, RESTART, PAUSE, ELECT)
+                .contains(this);
     }
 
     /** Whether the fault has a separate schedule, so that it does not change a seed's other faults. */
@@ -99,9 +73,9 @@ public enum Fault {
             if (name.equals("all")) {
                 faults = EnumSet.allOf(Fault.class);
             } else if (name.startsWith("-")) {
-                faults.remove(named(name.substring(1)));
+                faults.remove(Named.parse("fault", name.substring(1), values()));
             } else if (!name.equals("none")) {
-                faults.add(named(name));
+                faults.add(Named.parse("fault", name, values()));
             }
         }
         return faults;
@@ -115,13 +89,5 @@ public enum Fault {
         return EnumSet.copyOf(faults).equals(EnumSet.allOf(Fault.class))
                 ? "all"
                 : faults.stream().sorted().map(Fault::text).collect(Collectors.joining(","));
-    }
-
-    private static Fault named(String name) {
-        return Arrays.stream(values())
-                .filter(fault -> fault.text().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown fault '" + name + "'; use one of "
-                        + Arrays.stream(values()).map(Fault::text).collect(Collectors.joining(", "))));
     }
 }

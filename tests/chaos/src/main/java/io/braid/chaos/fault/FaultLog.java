@@ -7,23 +7,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Counts faults and records them in the history and the progress output. Used by one thread. */
-public final class FaultLog {
-    private final HistoryFile history;
-    private final String process;
-    private final Consumer<String> log;
-    private final Map<Fault, Integer> done = new EnumMap<>(Fault.class);
+/**
+ * Counts faults and records them in the history and the progress output. Used by one thread.
+ *
+ * @param done the number of injections of each fault
+ */
+public record FaultLog(HistoryFile history, String process, Consumer<String> log, Map<Fault, Integer> done) {
 
-    /** Creates a fault log that passes one line per fault to {@code log}. */
     public FaultLog(HistoryFile history, String process, Consumer<String> log) {
-        this.history = history;
-        this.process = process;
-        this.log = log;
-    }
-
-    /** Returns the number of injections of each fault. */
-    public Map<Fault, Integer> done() {
-        return done;
+        this(history, process, log, new EnumMap<>(Fault.class));
     }
 
     /** Records the start of a fault. */

@@ -113,15 +113,14 @@ public record Schedule(List<Step> steps, long lengthMs) {
         int other = nodes == 1 ? node : 1 + (node + random.nextInt(nodes - 1)) % nodes;
         // Favor short faults, which end just before a session or election timeout and are as revealing as long ones.
         double share = random.nextDouble();
-        long durationMs =
-                fault.minDurationMs() + (long) (share * share * (fault.maxDurationMs() - fault.minDurationMs()));
+        long durationMs = fault.minDurationMs + (long) (share * share * (fault.maxDurationMs - fault.minDurationMs));
         return new Step(atMs, durationMs, fault, node, other, random.nextInt(Integer.MAX_VALUE));
     }
 
     private static Fault weighted(Random random, List<Fault> faults) {
-        int at = random.nextInt(faults.stream().mapToInt(Fault::weight).sum());
+        int at = random.nextInt(faults.stream().mapToInt(fault -> fault.weight).sum());
         for (Fault fault : faults) {
-            at -= fault.weight();
+            at -= fault.weight;
             if (at < 0) {
                 return fault;
             }

@@ -1,6 +1,5 @@
 package io.braid.chaos.history;
 
-import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,17 +28,16 @@ public final class HistoryFile implements AutoCloseable {
 
     /** Writes a line. Does nothing after {@link #close}. */
     public void add(Op op) {
-        String line = HistoryFormat.line(op);
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            try {
+        write(HistoryFormat.line(op) + "\n");
+    }
+
+    private synchronized void write(String line) {
+        try {
+            if (!closed) {
                 out.write(line);
-                out.write('\n');
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot write the history", e);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write the history", e);
         }
     }
 
@@ -83,11 +81,8 @@ public final class HistoryFile implements AutoCloseable {
 
     /** Passes every operation in a file to the action. */
     public static void forEach(Path file, Consumer<Op> action) throws IOException {
-        try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            String line;
-            while ((line = in.readLine()) != null) {
-                action.accept(HistoryFormat.parse(line));
-            }
+        try (Stream<String> lines = Files.lines(file)) {
+            lines.map(HistoryFormat::parse).forEachOrdered(action);
         }
     }
 }

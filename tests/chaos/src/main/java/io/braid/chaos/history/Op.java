@@ -14,9 +14,6 @@ public sealed interface Op {
     /** The completion time. */
     long atMs();
 
-    /** Calls the visitor method for this kind of operation. */
-    void to(OpVisitor visitor);
-
     /**
      * A produced record.
      *
@@ -33,12 +30,7 @@ public sealed interface Op {
             Outcome outcome,
             long offset,
             String error)
-            implements Op {
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onSend(this);
-        }
-    }
+            implements Op {}
 
     /**
      * Consecutive records that one poll returned from one partition. A poll can produce several lines.
@@ -50,11 +42,6 @@ public sealed interface Op {
         public Poll {
             values = List.copyOf(values);
         }
-
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onPoll(this);
-        }
     }
 
     /**
@@ -63,24 +50,14 @@ public sealed interface Op {
      * @param group empty for a reader without a group
      * @param offset the start offset, or -1 for the group's committed offset
      */
-    record Assign(long atMs, String process, String group, int partition, long offset) implements Op {
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onAssign(this);
-        }
-    }
+    record Assign(long atMs, String process, String group, int partition, long offset) implements Op {}
 
     /**
      * A member committed an offset for its group.
      *
      * @param offset the offset of the next record to read
      */
-    record Commit(long atMs, String process, String group, int partition, long offset, Outcome outcome) implements Op {
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onCommit(this);
-        }
-    }
+    record Commit(long atMs, String process, String group, int partition, long offset, Outcome outcome) implements Op {}
 
     /**
      * A completed transaction, which wrote one value to several partitions of the transactional topic.
@@ -94,11 +71,6 @@ public sealed interface Op {
         public Transaction {
             partitions = List.copyOf(partitions);
         }
-
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onTransaction(this);
-        }
     }
 
     /**
@@ -110,23 +82,13 @@ public sealed interface Op {
         public Found {
             values = List.copyOf(values);
         }
-
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onFound(this);
-        }
     }
 
     /**
      * The log end offset of a partition after all faults were healed. {@link #FINAL_READER} then reads the partition up
      * to this offset.
      */
-    record End(long atMs, int partition, long offset) implements Op {
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onEnd(this);
-        }
-    }
+    record End(long atMs, int partition, long offset) implements Op {}
 
     /**
      * An operation of the feature mix or of a restore. The fields of each kind of event are a contract between the
@@ -149,6 +111,24 @@ public sealed interface Op {
             return field(name, Long.class);
         }
 
+        public long number(String name, long otherwise) {
+            return has(name) ? number(name) : otherwise;
+        }
+
+        public String string(String name, String otherwise) {
+            return has(name) ? string(name) : otherwise;
+        }
+
+        /** Returns the field {@code k}. */
+        public int partition() {
+            return Math.toIntExact(number("k"));
+        }
+
+        /** Returns the field {@code r}. */
+        public Outcome outcome() {
+            return Outcome.parse(string("r"));
+        }
+
         public String string(String name) {
             return field(name, String.class);
         }
@@ -160,7 +140,12 @@ public sealed interface Op {
 
         public List<String> strings(String name) {
             List<?> list = field(name, List.class);
-            return list.stream().map(String.class::cast).toList();
+            return list.stream().map(String::valueOf).toList();
+        }
+
+        /** Returns a list of {@link Value}s. */
+        public List<Long> values(String name) {
+            return strings(name).stream().map(Value::parse).toList();
         }
 
         private <T> T field(String name, Class<T> type) {
@@ -168,11 +153,6 @@ public sealed interface Op {
                 throw new IllegalArgumentException("missing or malformed field " + name + " in " + this);
             }
             return type.cast(fields.get(name));
-        }
-
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onEvent(this);
         }
     }
 
@@ -196,11 +176,6 @@ public sealed interface Op {
             INTERNAL_ERROR,
             /** A node or client did not recover in time after all faults were healed. */
             STUCK
-        }
-
-        @Override
-        public void to(OpVisitor visitor) {
-            visitor.onNote(this);
         }
     }
 

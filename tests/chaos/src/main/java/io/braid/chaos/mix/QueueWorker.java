@@ -2,10 +2,10 @@ package io.braid.chaos.mix;
 
 import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Value;
+import io.braid.perf.measure.Named;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -30,7 +30,7 @@ final class QueueWorker extends MixWorkload {
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     /** A worker's decision for a record. The names appear in the history. */
-    private enum Action {
+    private enum Action implements Named {
         ACCEPT(AcknowledgeType.ACCEPT),
         RELEASE(AcknowledgeType.RELEASE),
         REJECT(AcknowledgeType.REJECT),
@@ -119,7 +119,7 @@ final class QueueWorker extends MixWorkload {
             Action action = decide(record, value);
             consumer.acknowledge(record, action.type);
             delivered.add(Value.text(value));
-            actions.add(text(action));
+            actions.add(action.text());
             if (action == Action.ACCEPT) {
                 accepted.add(record);
             }
@@ -162,9 +162,5 @@ final class QueueWorker extends MixWorkload {
         }
         boolean fails = value % POISON_INTERVAL == 1 || random.nextInt(10) == 0;
         return fails && !stopping() ? Action.RELEASE : Action.ACCEPT;
-    }
-
-    private static String text(Enum<?> constant) {
-        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -1,13 +1,13 @@
 package io.braid.chaos.plan;
 
+import io.braid.perf.measure.Named;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A machine failure that a run repeats. {@link PlanExecutor} implements each one. */
-public enum Plan {
+public enum Plan implements Named {
     KILL("kill -9 of a node, restarted after 5 s"),
     STOP("SIGTERM to a node, restarted immediately"),
     POWER("a machine loses power without closing its connections and returns after 20 s"),
@@ -22,19 +22,10 @@ public enum Plan {
     OLD_DIRECTORY("a node restarts with a 15 s old copy of its data directory"),
     REPLACE("a node fails permanently and is replaced by a node with a new id");
 
-    private final String description;
+    public final String description;
 
     Plan(String description) {
         this.description = description;
-    }
-
-    public String description() {
-        return description;
-    }
-
-    /** Returns the command-line name, such as {@code silent-node}. */
-    public String text() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
@@ -47,15 +38,7 @@ public enum Plan {
             return EnumSet.allOf(Plan.class);
         }
         return Arrays.stream(names.split(",", -1))
-                .map(Plan::named)
+                .map(name -> Named.parse("plan", name, values()))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Plan.class)));
-    }
-
-    private static Plan named(String name) {
-        return Arrays.stream(values())
-                .filter(plan -> plan.text().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("unknown plan '" + name + "'; use one of "
-                        + Arrays.stream(values()).map(Plan::text).collect(Collectors.joining(", "))));
     }
 }

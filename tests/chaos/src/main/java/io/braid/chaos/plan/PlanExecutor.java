@@ -8,12 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Injects a plan's fault into a node and heals it. When a round returns, the fault is over, but nodes may still be
@@ -30,7 +30,7 @@ public final class PlanExecutor {
     private static final Duration START = Duration.ofMinutes(2);
 
     private final Machines machines;
-    private final Set<Integer> members = new TreeSet<>();
+    private final NavigableSet<Integer> members = new TreeSet<>();
     private final Sleeper waiting;
     private final Consumer<String> notes;
     private long faultEndNs;
@@ -50,9 +50,7 @@ public final class PlanExecutor {
         this.machines = machines;
         this.waiting = waiting;
         this.notes = notes;
-        for (int node = 1; node <= members; node++) {
-            this.members.add(node);
-        }
+        IntStream.rangeClosed(1, members).forEach(this.members::add);
     }
 
     /** Returns the current members of the cluster. */
@@ -81,13 +79,15 @@ public final class PlanExecutor {
                 launch(victim);
             }
             case POWER -> power(victim);
-            case SILENT_NODE ->
-                silence("node " + victim + " and all nodes and clients", both(victim, clientsAndOtherNodes(victim)));
+            case SILENT_NODE -> silence("node " + victim + " and all nodes and clients", () -> isolate(victim));
             case SILENT_LINK ->
-                silence("nodes " + victim + " and " + next(victim), both(victim, List.of(next(victim))));
-            case SILENT_ONE_WAY -> silence("node " + victim + " to the others", from(victim, others(victim)));
-            case SILENT_CLIENTS -> silence("clients and node " + victim, both(victim, List.of(Links.CLIENTS)));
-            case SILENT_ANSWERS -> silence("node " + victim + " to clients", from(victim, List.of(Links.CLIENTS)));
+                silence("nodes " + victim + " and " + next(victim), () -> separate(victim, next(victim)));
+            case SILENT_ONE_WAY ->
+                silence("node " + victim + " to the others", () -> others(victim)
+                        .forEach(other -> machines.links().silence(victim, other)));
+            case SILENT_CLIENTS -> silence("clients and node " + victim, () -> separate(victim, Links.CLIENTS));
+            case SILENT_ANSWERS ->
+                silence("node " + victim + " to clients", () -> machines.links().silence(victim, Links.CLIENTS));
             case LONG_PAUSE -> {
                 notes.accept("SIGSTOP to node " + victim);
                 machines.pause(victim);
@@ -130,50 +130,40 @@ public final class PlanExecutor {
         machines.launch(node);
     }
 
-    private record Direction(int from, int to) {}
-
     private void power(int victim) throws IOException, InterruptedException {
         notes.accept("node " + victim + " loses power");
-        both(victim, clientsAndOtherNodes(victim))
-                .forEach(way -> machines.links().silence(way.from(), way.to()));
+        isolate(victim);
         machines.kill(victim);
         waiting.pass(POWERLESS_MS);
         machines.links().healAll();
         launch(victim);
     }
 
-    private void silence(String where, List<Direction> ways) throws InterruptedException {
+    private void silence(String where, Runnable dropPackets) throws InterruptedException {
         notes.accept("silence: " + where);
-        ways.forEach(way -> machines.links().silence(way.from(), way.to()));
+        dropPackets.run();
         waiting.pass(SILENT_MS);
         endFault("restoring the network");
         machines.links().healAll();
     }
 
-    private static List<Direction> from(int node, List<Integer> others) {
-        return others.stream().map(other -> new Direction(node, other)).toList();
+    private void isolate(int node) {
+        others(node).forEach(other -> separate(node, other));
+        separate(node, Links.CLIENTS);
     }
 
-    private static List<Direction> both(int node, List<Integer> others) {
-        List<Direction> ways = new ArrayList<>(from(node, others));
-        others.forEach(other -> ways.add(new Direction(other, node)));
-        return ways;
+    private void separate(int node, int other) {
+        machines.links().silence(node, other);
+        machines.links().silence(other, node);
     }
 
     private List<Integer> others(int node) {
         return members.stream().filter(each -> each != node).toList();
     }
 
-    private List<Integer> clientsAndOtherNodes(int node) {
-        List<Integer> all = new ArrayList<>(others(node));
-        all.add(Links.CLIENTS);
-        return all;
-    }
-
     /** Returns the member after a node, wrapping around. */
     public int next(int node) {
-        return members.stream().filter(each -> each > node).findFirst().orElseGet(() -> members.iterator()
-                .next());
+        return node < members.last() ? members.higher(node) : members.first();
     }
 
     private boolean fillDisk() throws IOException, InterruptedException {
@@ -194,7 +184,7 @@ public final class PlanExecutor {
         Path data = machines.data(victim);
         Path copy = data.resolveSibling(data.getFileName() + ".copy");
         machines.pause(victim);
-        copy(data, copy);
+        Commands.run(COPY, "cp", "-a", "--sparse=always", data, copy).orThrow("cannot copy " + data);
         machines.resume(victim);
         notes.accept("copied the data directory of node " + victim);
         waiting.pass(OLD_MS);
@@ -215,19 +205,13 @@ public final class PlanExecutor {
         }
     }
 
-    private static void copy(Path from, Path to) throws IOException, InterruptedException {
-
-        Commands.run(COPY, List.of("cp", "-a", "--sparse=always", from.toString(), to.toString()), Map.of())
-                .orThrow("cannot copy " + from);
-    }
-
     private static String lastLine(Path file) throws IOException {
         String text = Files.readString(file).stripTrailing();
         return text.substring(text.lastIndexOf('\n') + 1);
     }
 
     private boolean replace(int victim) throws IOException, InterruptedException {
-        int successor = members.stream().mapToInt(id -> id).max().orElseThrow() + 1;
+        int successor = members.last() + 1;
         if (successor > machines.size()) {
             return false;
         }

@@ -289,7 +289,7 @@ class CheckerTest {
         Checker checker = new Checker();
         for (String line : lines) {
             Op op = HistoryFormat.parse(line.replace('\'', '"'));
-            op.to(checker);
+            checker.accept(op);
         }
         return checker.finish();
     }

@@ -264,8 +264,9 @@ class MixCheckerTest {
 
     private static CheckReport check(List<String> history) {
         Checker checker = new Checker();
-        history.stream().flatMap(String::lines).forEach(line -> HistoryFormat.parse(line.replace('\'', '"'))
-                .to(checker));
+        history.stream()
+                .flatMap(String::lines)
+                .forEach(line -> checker.accept(HistoryFormat.parse(line.replace('\'', '"'))));
         return checker.finish();
     }
 

@@ -2,6 +2,7 @@ package io.braid.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.perf.nodes.NodeSetup;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,15 +31,11 @@ class BraidMachinesTest {
     void createFourNodes(@TempDir Path directory) throws Exception {
         Path launcher = Files.writeString(directory.resolve("braid"), LAUNCHER);
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
-        machines = new BraidMachines(new BraidMachines.Setup(
-                launcher,
-                directory,
-                4,
-                "64m",
+        machines = new BraidMachines(
+                new NodeSetup(launcher, directory, 4, "64m", Map.of()),
                 BraidMachines.Network.NOTHING,
-                0,
                 BraidMachines.Gateways.NONE,
-                Map.of()));
+                0);
     }
 
     @AfterEach

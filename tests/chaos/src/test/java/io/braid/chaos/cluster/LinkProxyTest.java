@@ -164,10 +164,10 @@ class LinkProxyTest {
         assumeTrue(SocketOwners.available(), "needs /proc");
         long me = ProcessHandle.current().pid();
 
-        assertThat(Proxies.owner(one.getLocalPort(), one.getPort(), Map.of(4, me)))
+        assertThat(Machines.owner(one.getLocalPort(), one.getPort(), Map.of(4, me)))
                 .isEqualTo(4);
-        assertThat(Proxies.owner(one.getLocalPort(), one.getPort(), Map.of())).isEqualTo(Links.CLIENTS);
-        assertThat(Proxies.owner(1, 1, Map.of(4, me))).isEqualTo(Links.CLIENTS);
+        assertThat(Machines.owner(one.getLocalPort(), one.getPort(), Map.of())).isEqualTo(Links.CLIENTS);
+        assertThat(Machines.owner(1, 1, Map.of(4, me))).isEqualTo(Links.CLIENTS);
     }
 
     private static boolean passes(Socket from, Socket to) throws IOException {

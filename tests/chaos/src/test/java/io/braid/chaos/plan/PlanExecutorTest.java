@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.chaos.cluster.Links;
 import io.braid.chaos.cluster.Machines;
+import io.braid.perf.nodes.LocalCluster;
+import io.braid.perf.nodes.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,16 +28,22 @@ class PlanExecutorTest {
     Path directory;
 
     private final List<String> done = new ArrayList<>();
-    private final FakeMachines machines = new FakeMachines();
+    private FakeMachines machines;
     private final List<String> notes = new ArrayList<>();
-    private final PlanExecutor course = new PlanExecutor(machines, 3, this::pass, notes::add);
+    private PlanExecutor course;
+
+    @BeforeEach
+    void createNodes() throws InterruptedException {
+        machines = new FakeMachines();
+        course = new PlanExecutor(machines, 3, this::pass, notes::add);
+    }
 
     /** Records the wait and the links that drop packets during it. */
     private void pass(long ms) {
         done.add("pass " + ms / 1000);
         for (int from = 0; from <= 3; from++) {
             for (int to = 0; to <= 3; to++) {
-                if (machines.links.isSilent(from, to, Links.Lane.KAFKA)) {
+                if (machines.links().isSilent(from, to, Links.Lane.KAFKA)) {
                     done.add(from + ">" + to);
                 }
             }
@@ -132,32 +141,20 @@ class PlanExecutorTest {
         void run() throws IOException;
     }
 
-    private final class FakeMachines implements Machines {
-        private final Links links = new Links();
+    private final class FakeMachines extends Machines {
         private final Set<Integer> running = new HashSet<>(Set.of(1, 2, 3));
         private Action whenKilled = () -> {};
         private boolean refusesItsDirectory;
         List<String> exits = List.of();
         private boolean canFill = true;
 
+        FakeMachines() throws InterruptedException {
+            super(LocalCluster.ofCommand(Path.of(""), new Ports(0), List.of("unused"), ""), 0);
+        }
+
         @Override
         public int size() {
             return 4;
-        }
-
-        @Override
-        public String bootstrap() {
-            return "";
-        }
-
-        @Override
-        public void start() {
-            start(size());
-        }
-
-        @Override
-        public void start(int first) {
-            throw new UnsupportedOperationException("the nodes are already running");
         }
 
         @Override
@@ -177,11 +174,6 @@ class PlanExecutorTest {
         @Override
         public boolean awaitReady(int node, Duration timeout) {
             return runs(node);
-        }
-
-        @Override
-        public Links links() {
-            return links;
         }
 
         @Override
