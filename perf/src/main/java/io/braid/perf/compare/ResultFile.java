@@ -38,13 +38,11 @@ final class ResultFile {
         if (whole < text.length()) {
             Files.writeString(file, text.substring(0, whole));
         }
-        for (String line : (Iterable<String>) text.substring(0, whole).lines()::iterator) {
-            Map<String, Object> members = ResultLine.parse(line);
-            if (DONE.equals(members.get("workload"))) {
-                done.add(key(members.get("case"), members.get("broker"), ((Number) members.get("round")).intValue()));
-            }
-            if ("machine".equals(members.get("workload"))) {
-                machine = members;
+        for (ResultLine line : Results.read(file)) {
+            if (line.string("workload").equals(DONE)) {
+                done.add(key(line.string("case"), line.string("broker"), (int) line.number("round")));
+            } else if (line.string("workload").equals("machine")) {
+                machine = line.fields();
             }
         }
     }

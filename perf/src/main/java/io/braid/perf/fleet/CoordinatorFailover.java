@@ -8,7 +8,6 @@ import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Steps;
 import io.braid.perf.nodes.Steps.StepFailed;
 import java.time.Duration;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Kills a group's coordinator just after its last commit, and times the next read of its offsets. Owned by one thread; blocks. */
@@ -29,7 +28,7 @@ final class CoordinatorFailover {
     }
 
     void run(ResultLine line) throws StepFailed {
-        int offsets = router.topics().partitions();
+        int offsets = router.topics.partitions();
         steps.run("choosing a group", this::chooseGroup);
         UsageWindow window = UsageWindow.start(cluster.pids());
         steps.run("committing offsets", offsets, () -> group.commitAll(new LatencyRecorder(), steps.progress()));
@@ -40,7 +39,7 @@ final class CoordinatorFailover {
 
         steps.run("killing the coordinator", () -> {
             group.verifySample();
-            int node = coordinator();
+            int node = group.coordinatorId();
             long killedNs = System.nanoTime();
             cluster.kill(node);
             group.verifySample();
@@ -55,15 +54,7 @@ final class CoordinatorFailover {
             int number = 0;
             do {
                 group = new GroupOffsets(router, retries, number++);
-            } while (coordinator() == controller);
+            } while (group.coordinatorId() == controller);
         }
-    }
-
-    private int coordinator() throws InterruptedException {
-        int port = group.coordinatorPort();
-        return IntStream.rangeClosed(1, cluster.size())
-                .filter(node -> cluster.address(node).getPort() == port)
-                .findFirst()
-                .orElseThrow();
     }
 }

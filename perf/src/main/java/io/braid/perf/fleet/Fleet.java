@@ -16,36 +16,47 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** The fleet's client for other benchmarks, on topics that retain all records. Used by one thread at a time; blocks. */
+/** Writes to a fleet's topics, and verifies them against its ledger. Used by one thread at a time; blocks. */
 public final class Fleet implements AutoCloseable {
+    final Router router;
+    final Ledger ledger;
+    final Cleanup cleanup;
+    final RecordPattern pattern;
+    final FleetWriter writer;
+    final FleetReader reader;
     private final LoadTopics topics;
-    private final int recordBytes;
     private final Steps steps;
-    private final Retries retries;
-    private final Router router;
-    private final Ledger ledger;
-    private final FleetWriter writer;
-    private final FleetReader reader;
 
-    /** @param limit the time for which a request is retried */
-    public Fleet(Brokers brokers, LoadTopics topics, int recordBytes, Duration limit, Steps steps) {
+    /**
+     * @param configs the topic configuration that lets a broker remove records
+     * @param limit the time for which a request is retried
+     */
+    public Fleet(
+            Brokers brokers,
+            LoadTopics topics,
+            RecordPattern pattern,
+            Map<String, String> configs,
+            Duration limit,
+            Steps steps) {
         this.topics = topics;
-        this.recordBytes = recordBytes;
+        this.pattern = pattern;
         this.steps = steps;
-        RecordPattern pattern = new RecordPattern(recordBytes, null);
-        retries = new Retries(limit);
-        router = new Router(brokers, topics, retries);
+        cleanup = Cleanup.of(configs);
+        router = new Router(brokers, topics, new Retries(limit));
         ledger = new Ledger(topics.partitions());
         writer = new FleetWriter(router, ledger, pattern, steps.progress());
-        reader = new FleetReader(router, ledger, pattern, Cleanup.of(Map.of()));
+        reader = new FleetReader(router, ledger, pattern, cleanup);
     }
 
-    /** Creates the topics and obtains a producer id. */
-    public void create(Admin admin, Map<String, String> configs) throws StepFailed {
-        steps.run("creating the topics " + topics.prefix() + "-*", topics.partitions(), () -> {
+    public void createTopics(Map<String, String> configs) {
+        try (Admin admin = router.brokers.admin()) {
             topics.create(admin, configs, steps.progress()::set);
-            writer.initProducers(1, retries);
-        });
+        }
+    }
+
+    /** Obtains the producer ids. Must precede the first write. */
+    public void initProducers(int producers) throws InterruptedException {
+        writer.initProducers(producers);
     }
 
     public LoadTopics topics() {
@@ -59,15 +70,20 @@ public final class Fleet implements AutoCloseable {
 
     /** Returns the size of the acknowledged values. */
     public long bytes() {
-        return records() * recordBytes;
+        return records() * pattern.valueBytes;
     }
 
     /** Writes at least this many bytes of values in rounds of one record per partition, and returns the seconds taken. */
     public double fill(double bytes) throws StepFailed {
-        long rounds = (long) Math.ceil(bytes / recordBytes / topics.partitions());
-        return steps.run("writing records", rounds * topics.partitions(), () -> {
+        long rounds = (long) Math.ceil(bytes / pattern.valueBytes / topics.partitions());
+        return writeRounds("writing records", rounds, false);
+    }
+
+    /** @param create whether the first write to a topic also creates it */
+    double writeRounds(String step, long rounds, boolean create) throws StepFailed {
+        return steps.run(step, rounds * topics.partitions(), () -> {
             for (long round = 0; round < rounds; round++) {
-                writer.writeInOrder(topics.partitions(), false);
+                writer.writeInOrder(topics.partitions(), create);
             }
         });
     }
@@ -113,7 +129,7 @@ public final class Fleet implements AutoCloseable {
 
     /** Adds {@code retries} and {@code retryErrors}, and resets them. */
     public void drainRetriesInto(ResultLine line) {
-        retries.drainInto(line);
+        router.retries.drainInto(line);
     }
 
     @Override

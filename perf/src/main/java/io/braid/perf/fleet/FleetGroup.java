@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class FleetGroup implements AutoCloseable {
     private static final long POLL_MS = 50;
 
-    private final AtomicLong received = new AtomicLong();
+    final AtomicLong received = new AtomicLong();
     private final GroupMember member;
 
     /** @param subscription the names of the topics, or one pattern */
@@ -33,10 +33,6 @@ final class FleetGroup implements AutoCloseable {
             progress.set(received.get());
             Thread.sleep(POLL_MS);
         }
-    }
-
-    long received() {
-        return received.get();
     }
 
     @Override

@@ -40,18 +40,14 @@ record FleetNodes(LocalCluster cluster, ClientKind system, Duration limit) {
     /** Returns the allocated disk space of all nodes together. */
     long diskBytes() throws IOException, InterruptedException {
         long bytes = 0;
-        for (int node = 1; node <= cluster.size(); node++) {
+        for (int node : cluster.setup().ids()) {
             bytes += DiskUse.bytes(cluster.data(node));
         }
         return bytes;
     }
 
-    void killAll() {
-        cluster.setup().ids().forEach(cluster::kill);
-    }
-
     /** Starts all nodes and waits until they are ready. */
-    void startAll() throws IOException, InterruptedException {
+    void startAll() throws IOException {
         cluster.start(cluster.size(), limit);
     }
 
@@ -63,7 +59,7 @@ record FleetNodes(LocalCluster cluster, ClientKind system, Duration limit) {
             return;
         }
         String controller = cluster.ports().address(node == 1 ? 2 : 1, Ports.CONTROLLER);
-        await("braid quorum replace " + node + " still failed", () -> cluster.braid(
+        Wait.orFail("braid quorum replace " + node + " still failed", limit, POLL_MS, () -> cluster.braid(
                         limit, "quorum", "replace", node, "--controller", controller)
                 .ok());
     }
@@ -79,14 +75,15 @@ record FleetNodes(LocalCluster cluster, ClientKind system, Duration limit) {
                 .toList());
         var api = Api.of(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, 0, DescribeTopicPartitionsResponseData::new);
         try (Connection connection = new Connection(cluster.address(node))) {
-            await("node " + node + " was still out of sync", () -> connection.call(api, request).topics().stream()
-                    .allMatch(topic -> topic.errorCode() == 0
-                            && topic.partitions().stream()
-                                    .allMatch(partition -> partition.isrNodes().size() == topics.replicas())));
+            Wait.orFail(
+                    "node " + node + " was still out of sync",
+                    limit,
+                    POLL_MS,
+                    () -> connection.call(api, request).topics().stream()
+                            .allMatch(topic -> topic.errorCode() == 0
+                                    && topic.partitions().stream()
+                                            .allMatch(partition ->
+                                                    partition.isrNodes().size() == topics.replicas())));
         }
-    }
-
-    private void await(String problem, Wait.Attempt<Boolean, IOException> condition) throws IOException {
-        Wait.orFail(problem, limit, POLL_MS, condition);
     }
 }

@@ -36,7 +36,7 @@ final class FleetReader {
 
     FleetReader(Router router, Ledger ledger, RecordPattern pattern, Cleanup cleanup) {
         this.router = router;
-        this.topics = router.topics();
+        this.topics = router.topics;
         this.ledger = ledger;
         this.pattern = pattern;
         this.cleanup = cleanup;

@@ -2,6 +2,7 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
@@ -37,13 +38,7 @@ final class FleetRun implements AutoCloseable {
     private final LoadTopics topics;
     private final FleetOptions options;
     private final Steps steps;
-    private final Cleanup cleanup;
-    private final RecordPattern pattern;
-    private final Retries retries;
-    private final Router router;
-    private final Ledger ledger;
-    private final FleetWriter writer;
-    private final FleetReader reader;
+    private final Fleet fleet;
     private final RandomLoad load;
     private Optional<FleetGroup> group = Optional.empty();
 
@@ -54,14 +49,9 @@ final class FleetRun implements AutoCloseable {
         this.topics = topics;
         this.options = options;
         this.steps = steps;
-        cleanup = Cleanup.of(options.configs(first));
-        pattern = new RecordPattern(options.recordBytes, KEY);
-        retries = new Retries(options.limit());
-        router = new Router(target.brokers(), topics, retries);
-        ledger = new Ledger(topics.partitions());
-        writer = new FleetWriter(router, ledger, pattern, steps.progress());
-        reader = new FleetReader(router, ledger, pattern, cleanup);
-        load = new RandomLoad(writer, options.rate(first), Math.min(options.perRequest, topics.partitions()));
+        RecordPattern pattern = new RecordPattern(options.recordBytes, KEY);
+        fleet = new Fleet(target.brokers(), topics, pattern, options.configs(first), options.limit(), steps);
+        load = new RandomLoad(fleet.writer, options.rate(first), Math.min(options.perRequest, topics.partitions()));
     }
 
     /** Creates the topics and writes a record to every partition; in {@code producers}, one from every producer. */
@@ -69,18 +59,11 @@ final class FleetRun implements AutoCloseable {
         boolean onFirstWrite = first == Scenario.TOPICS && options.idleTopics.isEmpty();
         if (options.idleTopics.isPresent()) {
             IdleTopics all = new IdleTopics(topics, options.idleTopics.get());
-            line.put(
-                    "createSeconds",
-                    steps.run(
-                            "creating topics",
-                            all.total(),
-                            () -> all.create(target.brokers(), options.limit(), steps.progress())));
+            Driver.Task create = () -> all.create(target.brokers(), options.limit(), steps.progress());
+            line.put("createSeconds", steps.run("creating topics", all.total(), create));
         } else if (!onFirstWrite) {
-            line.put("createSeconds", steps.run("creating partitions", topics.partitions(), () -> {
-                try (Admin admin = target.brokers().admin()) {
-                    topics.create(admin, options.configs(first), steps.progress()::set);
-                }
-            }));
+            Driver.Task create = () -> fleet.createTopics(options.configs(first));
+            line.put("createSeconds", steps.run("creating partitions", topics.partitions(), create));
         }
         if (first != Scenario.TOPICS) {
             group = options.readGroup.map(name -> new FleetGroup(target.brokers(), name, topics, topics.names()));
@@ -88,15 +71,11 @@ final class FleetRun implements AutoCloseable {
         if (first == Scenario.FAILOVER) {
             return;
         }
-        steps.run("obtaining producer ids", () -> writer.initProducers(options.producers(first), retries));
+        steps.run("obtaining producer ids", () -> fleet.initProducers(options.producers(first)));
         int rounds = first == Scenario.PRODUCERS ? options.producers(first) : 1;
         long records = (long) rounds * topics.partitions();
         UsageWindow window = UsageWindow.start(pids());
-        steps.run("writing to every partition", records, () -> {
-            for (int round = 0; round < rounds; round++) {
-                writer.writeInOrder(topics.partitions(), onFirstWrite);
-            }
-        });
+        fleet.writeRounds("writing to every partition", rounds, onFirstWrite);
         UsageWindow.Usage usage = window.stop();
         line.put("fillSeconds", usage.seconds())
                 .put("fillRecordsPerS", records / usage.seconds())
@@ -112,21 +91,21 @@ final class FleetRun implements AutoCloseable {
             case APPEND, RETENTION, COMPACTION -> steadyLoad(line);
             case SOAK -> soak(line);
             case FAILOVER ->
-                new CoordinatorFailover(target.nodes().orElseThrow().cluster(), router, options.limit(), steps)
+                new CoordinatorFailover(target.nodes().orElseThrow().cluster(), fleet.router, options.limit(), steps)
                         .run(line);
             case IDLE -> idle(line);
             case RESTART -> restart(line);
             case VERIFY -> verify(line, suspendRetention());
         }
         if (group.isPresent()) {
-            steps.run("waiting for the consumer group", ledger.records(), () -> group.orElseThrow()
-                    .await(ledger.records(), steps.progress()));
-            line.put("groupRecords", group.get().received());
+            steps.run("waiting for the consumer group", fleet.records(), () -> group.orElseThrow()
+                    .await(fleet.records(), steps.progress()));
+            line.put("groupRecords", group.get().received.get());
         }
         if (scenario != Scenario.SOAK) {
             measure(line);
         }
-        retries.drainInto(line);
+        fleet.drainRetriesInto(line);
     }
 
     private void measure(ResultLine line) throws StepFailed {
@@ -136,11 +115,11 @@ final class FleetRun implements AutoCloseable {
     }
 
     private void measure(FleetNodes nodes, ResultLine line) throws Exception {
-        long bytesPerRecord = (long) pattern.batchBytes() * topics.replicas();
-        long live = cleanup.liveRecords(ledger, topics.partitions(), System.currentTimeMillis());
+        long bytesPerRecord = (long) fleet.pattern.batchBytes() * topics.replicas();
+        long live = fleet.cleanup.liveRecords(fleet.ledger, topics.partitions(), System.currentTimeMillis());
         line.put("liveBytes", live * bytesPerRecord).put("diskBytes", nodes.diskBytes());
-        if (cleanup.expires()) {
-            line.put("retainedBytes", reader.retainedRecords() * bytesPerRecord);
+        if (fleet.cleanup.expires()) {
+            line.put("retainedBytes", fleet.reader.retainedRecords() * bytesPerRecord);
         }
         line.put("heapAfterGcBytes", nodes.heapAfterGcBytes());
         Map<String, Long> process = ProcessStats.processes(pids());
@@ -153,7 +132,7 @@ final class FleetRun implements AutoCloseable {
         LatencyRecorder latencies = new LatencyRecorder();
         double seconds = steps.run("committing offsets", offsets, () -> {
             for (int group = 0; group < options.groups; group++) {
-                new GroupOffsets(router, retries, group).commitAll(latencies, steps.progress());
+                new GroupOffsets(fleet.router, fleet.router.retries, group).commitAll(latencies, steps.progress());
             }
         });
         line.put("groups", options.groups).put("offsets", offsets).put("offsetsPerS", offsets / seconds);
@@ -164,7 +143,7 @@ final class FleetRun implements AutoCloseable {
     private void verifyOffsets() throws StepFailed {
         steps.run("reading committed offsets", options.groups, () -> {
             for (int group = 0; group < options.groups; group++) {
-                new GroupOffsets(router, retries, group).verifySample();
+                new GroupOffsets(fleet.router, fleet.router.retries, group).verifySample();
                 steps.progress().incrementAndGet();
             }
         });
@@ -182,8 +161,9 @@ final class FleetRun implements AutoCloseable {
     }
 
     private double verifyReadGroup(String name) throws StepFailed {
-        return steps.run("reading committed offsets", () -> new GroupOffsets(router, retries, name, partition -> 1)
-                .verifySample());
+        return steps.run(
+                "reading committed offsets",
+                () -> new GroupOffsets(fleet.router, fleet.router.retries, name, partition -> 1).verifySample());
     }
 
     private void readTopics(ResultLine line) throws StepFailed {
@@ -198,7 +178,7 @@ final class FleetRun implements AutoCloseable {
         double seconds = steps.run(
                 "reading through a view",
                 topics.partitions(),
-                () -> ViewReader.read(target.brokers(), topics, pattern, steps.progress()));
+                () -> ViewReader.read(target.brokers(), topics, fleet.pattern, steps.progress()));
         line.put("viewSeconds", seconds).put("viewRecordsPerS", topics.partitions() / seconds);
     }
 
@@ -245,11 +225,11 @@ final class FleetRun implements AutoCloseable {
         FleetNodes nodes = target.nodes().orElseThrow();
         int probes = Math.min(PROBES_AFTER_RESTART, topics.partitions());
         steps.run("restarting after kill -9", probes, () -> {
-            nodes.killAll();
+            nodes.cluster().killAll();
             long startedNs = System.nanoTime();
             nodes.startAll();
             line.put("killedReadyLineMs", (System.nanoTime() - startedNs) / 1e6);
-            writer.writeAtRandom(probes);
+            fleet.writer.writeAtRandom(probes);
             line.put("killedReadyMs", (System.nanoTime() - startedNs) / 1e6)
                     .put("killedCpuMs", ProcessStats.cpuSeconds(pids()) * 1e3);
         });
@@ -259,7 +239,7 @@ final class FleetRun implements AutoCloseable {
         int writes = Math.min(WRITES_AFTER_RESTART, topics.partitions());
         line.put(
                 "coldRecordsPerS",
-                writes / steps.run("writing again", writes, () -> writer.writeInOrder(writes, false)));
+                writes / steps.run("writing again", writes, () -> fleet.writer.writeInOrder(writes, false)));
         if (first == Scenario.GROUPS) {
             verifyOffsets();
         }
@@ -267,7 +247,7 @@ final class FleetRun implements AutoCloseable {
 
     /** Stops records from expiring while they are verified, and returns the time by which that applies. */
     private long suspendRetention() throws StepFailed {
-        if (cleanup.expires()) {
+        if (fleet.cleanup.expires()) {
             steps.run("suspending retention", () -> setRetentionMs(-1));
         }
         return System.currentTimeMillis() + PROPAGATION_MS;
@@ -275,15 +255,15 @@ final class FleetRun implements AutoCloseable {
 
     private void verify(ResultLine line, long suspendedMs) throws StepFailed {
         line.put("verifySeconds", steps.run("verifying every partition", topics.partitions(), () -> {
-            long wanted = cleanup.liveRecords(ledger, topics.partitions(), suspendedMs);
-            long good = reader.verify(cleanup.firstLiveSecond(suspendedMs), steps.progress());
-            line.put("acknowledged", ledger.records()).put("wanted", wanted).put("good", good);
-            if (good != wanted && !(cleanup.compacts() && cleanup.expires())) {
+            long wanted = fleet.cleanup.liveRecords(fleet.ledger, topics.partitions(), suspendedMs);
+            long good = fleet.reader.verify(fleet.cleanup.firstLiveSecond(suspendedMs), steps.progress());
+            line.put("acknowledged", fleet.records()).put("wanted", wanted).put("good", good);
+            if (good != wanted && !(fleet.cleanup.compacts() && fleet.cleanup.expires())) {
                 throw new KafkaException(
                         "read " + good + " of " + wanted + " acknowledged records that must be retained");
             }
-            if (cleanup.expires()) {
-                setRetentionMs(cleanup.retentionMs());
+            if (fleet.cleanup.expires()) {
+                setRetentionMs(fleet.cleanup.retentionMs());
             }
         }));
     }
@@ -309,6 +289,6 @@ final class FleetRun implements AutoCloseable {
     @Override
     public void close() {
         group.ifPresent(FleetGroup::close);
-        router.close();
+        fleet.close();
     }
 }

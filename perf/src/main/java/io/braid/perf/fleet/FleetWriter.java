@@ -40,7 +40,7 @@ final class FleetWriter {
     /** @param progress is increased by each acknowledged record */
     FleetWriter(Router router, Ledger ledger, RecordPattern pattern, AtomicLong progress) {
         this.router = router;
-        this.topics = router.topics();
+        this.topics = router.topics;
         this.ledger = ledger;
         this.pattern = pattern;
         this.progress = progress;
@@ -48,13 +48,13 @@ final class FleetWriter {
     }
 
     /** Obtains the producer ids. Must precede the first write. */
-    void initProducers(int producers, Retries retries) throws InterruptedException {
+    void initProducers(int producers) throws InterruptedException {
         producerIds = new long[producers];
         var request = new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(TIMEOUT_MS);
         for (int i = 0; i < producers; i++) {
-            var response = retries.until(
+            var response = router.retries.until(
                     () -> router.call(null, Api.INIT_PRODUCER_ID, request),
-                    result -> retries.succeeded(result.errorCode(), null));
+                    result -> router.retries.succeeded(result.errorCode(), null));
             producerIds[i] = response.producerId();
         }
     }

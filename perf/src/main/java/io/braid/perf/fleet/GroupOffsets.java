@@ -11,6 +11,7 @@ import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -36,20 +37,20 @@ final class GroupOffsets {
     private final Retries retries;
     private final IntToLongFunction offsets;
     private final String groupId;
-    private String coordinator;
+    private Coordinator coordinator;
 
     /** Creates a numbered group, whose offsets vary by group and partition so that a misplaced offset is detected. */
     GroupOffsets(Router router, Retries retries, int group) {
         this(
                 router,
                 retries,
-                router.topics().prefix() + "-readers-" + group,
+                router.topics.prefix() + "-readers-" + group,
                 partition -> 1L + (partition + group) % 1_000);
     }
 
     GroupOffsets(Router router, Retries retries, String groupId, IntToLongFunction offsets) {
         this.router = router;
-        this.topics = router.topics();
+        this.topics = router.topics;
         this.retries = retries;
         this.groupId = groupId;
         this.offsets = offsets;
@@ -114,7 +115,8 @@ final class GroupOffsets {
         while (true) {
             coordinator = coordinator == null ? findCoordinator() : coordinator;
             long startedNs = System.nanoTime();
-            ByteBuffer body = coordinator == null ? null : router.call(coordinator, unparsed, request);
+            String address = coordinator == null ? null : Utils.formatAddress(coordinator.host(), coordinator.port());
+            ByteBuffer body = address == null ? null : router.call(address, unparsed, request);
             long tookNs = System.nanoTime() - startedNs;
             if (body != null && succeeded.test(api.parse(body))) {
                 return tookNs;
@@ -124,18 +126,16 @@ final class GroupOffsets {
         }
     }
 
-    /** Waits until the group has a coordinator, and returns its port. */
-    int coordinatorPort() throws InterruptedException {
-        return Utils.getPort(retries.until(this::findCoordinator, address -> true));
+    /** Waits until the group has a coordinator, and returns its node id. */
+    int coordinatorId() throws InterruptedException {
+        return retries.until(this::findCoordinator, found -> true).nodeId();
     }
 
-    /** Returns the coordinator's address, or null if there is none yet. */
-    private String findCoordinator() {
+    /** Returns the coordinator, or null if there is none yet. */
+    private Coordinator findCoordinator() {
         var request = new FindCoordinatorRequestData().setCoordinatorKeys(List.of(groupId));
         var all = router.call(null, Api.FIND_COORDINATOR, request);
         var response = all == null ? null : all.coordinators().get(0);
-        return response != null && retries.succeeded(response.errorCode(), response.errorMessage())
-                ? Utils.formatAddress(response.host(), response.port())
-                : null;
+        return response != null && retries.succeeded(response.errorCode(), response.errorMessage()) ? response : null;
     }
 }

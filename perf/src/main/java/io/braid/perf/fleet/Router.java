@@ -2,6 +2,7 @@ package io.braid.perf.fleet;
 
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Pages;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import java.io.IOException;
@@ -39,9 +40,9 @@ final class Router implements AutoCloseable {
     /** The slot of an unknown broker. A slot is an index into {@link #addresses}. */
     private static final short UNKNOWN = 0;
 
-    private final Brokers brokers;
-    private final LoadTopics topics;
-    private final Retries retries;
+    final Brokers brokers;
+    final LoadTopics topics;
+    final Retries retries;
     private final List<String> addresses = new ArrayList<>(List.of(""));
     private final Map<Integer, Connection> connections = new HashMap<>();
     private final short[] leaders;
@@ -58,10 +59,6 @@ final class Router implements AutoCloseable {
         leaders = new short[topics.partitions()];
         pending.set(topics.partitions()); // Without a last bit that stays set, clearing a bit can scan the entire set.
         Arrays.stream(brokers.bootstrap().split(",", -1)).forEach(this::slot);
-    }
-
-    LoadTopics topics() {
-        return topics;
     }
 
     /**
@@ -177,9 +174,7 @@ final class Router implements AutoCloseable {
                 .mapToObj(number -> new MetadataRequestTopic().setName(topics.topic(number)))
                 .toList();
         int step = Math.max(1, Math.min(TOPICS_PER_METADATA, PARTITIONS_PER_METADATA / topics.perTopic()));
-        for (int from = 0; from < names.size(); from += step) {
-            describe(names.subList(from, Math.min(names.size(), from + step)), create);
-        }
+        Pages.of(names.size(), step, names::get).forEach(page -> describe(page, create));
     }
 
     /** Requests and applies metadata. Returns false if the connection failed. */

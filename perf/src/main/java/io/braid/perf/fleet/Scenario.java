@@ -1,11 +1,11 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.Named;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** The scenarios of {@code braid perf fleet}. */
-enum Scenario {
+enum Scenario implements Named {
     PARTITIONS,
     PRODUCERS,
     GROUPS,
@@ -22,7 +22,7 @@ enum Scenario {
     /** Returns the name on the command line and in result lines. */
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return text();
     }
 
     /**

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -31,20 +30,18 @@ final class ViewReader {
      * @param progress is increased by each record
      * @throws KafkaException if a record is wrong or arrives twice
      */
-    static void read(Brokers brokers, LoadTopics topics, RecordPattern pattern, AtomicLong progress)
-            throws ExecutionException, InterruptedException {
+    static void read(Brokers brokers, LoadTopics topics, RecordPattern pattern, AtomicLong progress) {
         String view = "all-" + topics.prefix();
-        Map<String, Object> settings = brokers.forKafka();
-        settings.putAll(Map.of(
+        Map<String, ?> settings = Map.of(
                 "auto.offset.reset",
                 "earliest",
                 "max.poll.records",
                 RECORDS_PER_POLL,
                 "allow.auto.create.topics",
-                false));
+                false);
         try (Admin admin = brokers.admin();
-                var consumer =
-                        new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
+                var consumer = new KafkaConsumer<>(
+                        brokers.with(settings), new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
             int partitions = AdminCalls.createView(admin, view, topics.prefix() + "-");
             consumer.assign(IntStream.range(0, partitions)
                     .mapToObj(i -> new TopicPartition(view, i))
@@ -60,7 +57,7 @@ final class ViewReader {
                     progress.incrementAndGet();
                 }
             }
-            admin.deleteTopics(List.of(view)).all().get();
+            AdminCalls.get(admin.deleteTopics(List.of(view)).all());
         }
     }
 }

@@ -1,10 +1,11 @@
 package io.braid.perf.groups;
 
+import io.braid.perf.measure.Wait;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** The assignment of one topic's partitions, as reported by the members. Thread-safe. */
 final class AssignmentTracker {
@@ -22,18 +23,15 @@ final class AssignmentTracker {
 
     synchronized void add(int member, Collection<Integer> gained) {
         gained.forEach(shares.get(member)::set);
-        notifyAll();
     }
 
     synchronized void remove(int member, Collection<Integer> lost) {
         lost.forEach(shares.get(member)::clear);
-        notifyAll();
     }
 
     /** Removes a member and its assignment. */
     synchronized void leave(int member) {
         shares.remove(member);
-        notifyAll();
     }
 
     /** Whether each partition has exactly one owner and, given enough partitions, every member owns some. */
@@ -49,15 +47,7 @@ final class AssignmentTracker {
     }
 
     /** Waits until the assignment is {@link #settled}. Returns false on timeout. */
-    synchronized boolean awaitSettled(long limitMs) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-        while (!settled()) {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
-            if (leftMs <= 0) {
-                return false;
-            }
-            wait(leftMs);
-        }
-        return true;
+    boolean awaitSettled(long limitMs) {
+        return Wait.until(Duration.ofMillis(limitMs), 1, this::settled);
     }
 }

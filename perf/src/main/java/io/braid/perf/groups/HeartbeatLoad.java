@@ -3,9 +3,8 @@ package io.braid.perf.groups;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
+import io.braid.perf.wire.RequestWindow;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -20,15 +19,13 @@ final class HeartbeatLoad {
     private static final long RETRY_MS = 50;
     private static final long JOIN_LIMIT_NS = TimeUnit.MINUTES.toNanos(3);
 
-    private record Sent(HeartbeatMember member, long sentNs) {}
-
-    private final Connection connection;
+    private final RequestWindow window;
     private final List<HeartbeatMember> members;
-    private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+    private boolean retriableError;
 
     /** Uses a connection to the broker that coordinates all the groups. */
     HeartbeatLoad(Connection connection, List<HeartbeatMember> members) {
-        this.connection = connection;
+        this.window = new RequestWindow(connection, HEARTBEAT, IN_FLIGHT);
         this.members = List.copyOf(members);
     }
 
@@ -42,17 +39,16 @@ final class HeartbeatLoad {
         List<HeartbeatMember> open = members;
         LatencyRecorder ignored = new LatencyRecorder();
         while (!open.isEmpty()) {
-            boolean waited = false;
+            retriableError = false;
             for (HeartbeatMember member : open) {
-                waited |= send(member, ignored);
+                send(member, ignored);
             }
-            waited |= drain(ignored);
-            open = new ArrayList<>(
-                    open.stream().filter(member -> !member.joined()).toList());
+            window.drain();
+            open = open.stream().filter(member -> !member.joined()).toList();
             if (System.nanoTime() - deadlineNs >= 0) {
                 throw new IOException(open.size() + " members have not joined after three minutes");
             }
-            if (waited) {
+            if (retriableError) {
                 TimeUnit.MILLISECONDS.sleep(RETRY_MS);
             }
         }
@@ -69,30 +65,15 @@ final class HeartbeatLoad {
         while (System.nanoTime() - endNs < 0) {
             send(members.get((int) (count++ % members.size())), took);
         }
-        drain(took);
+        window.drain();
         return count;
     }
 
-    /** Sends one heartbeat. Returns whether it first had to read a response, and that had a retriable error. */
-    private boolean send(HeartbeatMember member, LatencyRecorder took) throws IOException {
-        boolean again = sent.size() == IN_FLIGHT && receive(took);
-        connection.send(HEARTBEAT, member.next());
-        sent.add(new Sent(member, System.nanoTime()));
-        return again;
-    }
-
-    private boolean drain(LatencyRecorder took) throws IOException {
-        boolean again = false;
-        while (!sent.isEmpty()) {
-            again |= receive(took);
-        }
-        return again;
-    }
-
-    private boolean receive(LatencyRecorder took) throws IOException {
-        var response = connection.receive(HEARTBEAT);
-        Sent one = sent.remove();
-        took.record(System.nanoTime() - one.sentNs());
-        return one.member().onResponse(HEARTBEAT.parse(response)) != Errors.NONE;
+    /** Sends one heartbeat. */
+    private void send(HeartbeatMember member, LatencyRecorder took) throws IOException {
+        window.send(member.next(), (body, tookNs) -> {
+            took.record(tookNs);
+            retriableError |= member.onResponse(HEARTBEAT.parse(body)) != Errors.NONE;
+        });
     }
 }

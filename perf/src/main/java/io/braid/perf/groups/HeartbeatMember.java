@@ -3,6 +3,7 @@ package io.braid.perf.groups;
 import java.util.List;
 import java.util.UUID;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -17,7 +18,7 @@ final class HeartbeatMember {
     private final String topic;
     private final String id = UUID.randomUUID().toString();
     private int epoch;
-    private List<ConsumerGroupHeartbeatRequestData.TopicPartitions> owned = List.of();
+    private List<TopicPartitions> owned = List.of();
     private boolean sendFullRequest = true;
 
     HeartbeatMember(String group, String topic) {
@@ -76,12 +77,9 @@ final class HeartbeatMember {
         sendFullRequest = epoch == 0;
         epoch = response.memberEpoch();
         if (response.assignment() != null) {
-            List<ConsumerGroupHeartbeatRequestData.TopicPartitions> given =
-                    response.assignment().topicPartitions().stream()
-                            .map(one -> new ConsumerGroupHeartbeatRequestData.TopicPartitions()
-                                    .setTopicId(one.topicId())
-                                    .setPartitions(one.partitions()))
-                            .toList();
+            List<TopicPartitions> given = response.assignment().topicPartitions().stream()
+                    .map(one -> new TopicPartitions().setTopicId(one.topicId()).setPartitions(one.partitions()))
+                    .toList();
             sendFullRequest |= !given.equals(owned);
             owned = given;
         }

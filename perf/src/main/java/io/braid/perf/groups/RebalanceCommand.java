@@ -80,7 +80,7 @@ final class RebalanceCommand extends ClusterBenchmark {
         group.add(new MeasuredMember(member, cluster.brokers().consumer(settings), topic, shares));
     }
 
-    private double settled(long startedNs, String description) throws InterruptedException, IOException {
+    private double settled(long startedNs, String description) throws IOException {
         boolean good = shares.awaitSettled(LIMIT_MS);
         group.forEach(MeasuredMember::throwIfFailed);
         if (!good) {

@@ -1,6 +1,7 @@
 package io.braid.perf.load;
 
-import io.braid.perf.measure.Backlog;
+import io.braid.perf.measure.ChildProcess;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.PageCache;
@@ -53,7 +54,7 @@ public final class CatchUpCommand extends InterferenceCommand {
     @Override
     void measure(ResultLine line) throws IOException, InterruptedException {
         LoadTopics old = create(topics.partitions());
-        Backlog.fill(ProducerSettings.of(cluster.brokers()), old, size, records, this::log);
+        Feed.fill(ProducerSettings.of(cluster.brokers()), old, size, records, this::log);
         log("evicting files from the page cache");
         PageCache.evict(data);
         compare(line, old, reader -> read(reader, line));
@@ -64,14 +65,14 @@ public final class CatchUpCommand extends InterferenceCommand {
     void runInBackground() throws Exception {
         try (LoadConsumer consumer = consumer(Map.of())) {
             consumer.endOffsets(topics.all());
-            ClientProcess.serve(() -> {
+            ChildProcess.serve(() -> {
                 String problem = new VerifyingReader(consumer).readAll(topics, records(gb));
                 return problem.isEmpty() ? GOOD : problem;
             });
         }
     }
 
-    private SendLatencies read(ClientProcess reader, ResultLine line) throws IOException {
+    private SendLatencies read(ChildProcess reader, ResultLine line) throws IOException {
         log("with a consumer reading from disk");
         long missedBefore = PageCache.missedBytes(cluster.pids());
         UsageWindow window = UsageWindow.start(cluster.pids());

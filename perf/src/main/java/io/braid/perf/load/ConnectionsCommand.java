@@ -2,6 +2,7 @@ package io.braid.perf.load;
 
 import io.braid.client.ClientConfig;
 import io.braid.client.network.EventLoops;
+import io.braid.perf.measure.ChildProcess;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.SendLatencies;
@@ -59,7 +60,7 @@ public final class ConnectionsCommand extends InterferenceCommand {
         try (EventLoops loops = EventLoops.own()) {
             new ConnectionStorm(client.build(), loops, Math.min(WARM_UP_CONNECTIONS, connections)).openAndClose();
             ConnectionStorm all = new ConnectionStorm(client.build(), loops, connections);
-            ClientProcess.serve(() -> {
+            ChildProcess.serve(() -> {
                 long startedNs = System.nanoTime();
                 int failed = all.open();
                 double seconds = (System.nanoTime() - startedNs) / 1e9;

@@ -1,6 +1,6 @@
 package io.braid.perf.load;
 
-import io.braid.perf.measure.Backlog;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
@@ -38,7 +38,7 @@ public final class ConsumeLoadCommand extends ReadingCommand {
 
     @Override
     void measure(ResultLine line) throws IOException {
-        Backlog.fill(settings(), topics, size, records, this::log);
+        Feed.fill(settings(), topics, size, records, this::log);
         for (int rep = time.warmUpSeconds == 0 ? 1 : 0; rep <= reps; rep++) {
             read(rep);
         }

@@ -1,5 +1,6 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.ChildProcess;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LoadProducer;
@@ -19,7 +20,7 @@ abstract class InterferenceCommand extends LoadCommand {
 
     /** Activates the other process, and returns the producer's latencies meanwhile. */
     interface Interference {
-        SendLatencies run(ClientProcess other) throws IOException;
+        SendLatencies run(ChildProcess other) throws IOException;
     }
 
     private Feed feed;
@@ -30,7 +31,7 @@ abstract class InterferenceCommand extends LoadCommand {
     @Option(names = "--background-partitions", hidden = true)
     private int backgroundPartitions;
 
-    /** Runs in the other process, on existing {@link #topics}, and calls {@link ClientProcess#serve}. */
+    /** Runs in the other process, on existing {@link #topics}, and calls {@link ChildProcess#serve}. */
     abstract void runInBackground() throws Exception;
 
     @Override
@@ -50,7 +51,7 @@ abstract class InterferenceCommand extends LoadCommand {
                 new ArrayList<>(spec.root().commandLine().getParseResult().expandedArgs());
         arguments.add(1, "--background-topics=" + others.prefix());
         arguments.add(1, "--background-partitions=" + others.partitions());
-        try (ClientProcess other = ClientProcess.start(arguments);
+        try (ChildProcess other = ChildProcess.inBackground(arguments);
                 LoadProducer producer = producer(settings())) {
             feed = feed(producer);
             log("alone");

@@ -153,9 +153,7 @@ abstract class LoadCommand extends ClusterBenchmark {
 
     /** Returns a feed for the current topics that already has their metadata. */
     final Feed feed(LoadProducer producer) {
-        Feed feed = Feed.even(producer, topics, size, failures);
-        feed.fetchMetadata();
-        return feed;
+        return Feed.even(producer, topics, size, failures);
     }
 
     /** Creates a consumer of the selected library. */

@@ -6,7 +6,9 @@ import io.braid.perf.measure.Trend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
 /** Samples of the client's memory usage between soak rounds, and their growth. Owned by one thread. */
 final class SoakSamples {
@@ -38,22 +40,16 @@ final class SoakSamples {
 
     /** Describes the growth that exceeds its limit, or returns an empty string. */
     String problem(Bounds bounds) {
-        StringBuilder problem = new StringBuilder();
-        append(problem, "heap", ClientMemory::heapBytes, bounds.heapBytes());
-        append(problem, "direct memory", ClientMemory::directBytes, bounds.directBytes());
-        append(problem, "resident memory", ClientMemory::rssBytes, bounds.rssBytes());
-        double threads = growth(ClientMemory::threads);
-        if (threads > bounds.threads()) {
-            problem.append(String.format(Locale.ROOT, "threads grew by %.1f; ", threads));
-        }
-        return problem.toString().trim();
+        String problem = excess("heap grew by %.1f MiB; ", ClientMemory::heapBytes, bounds.heapBytes(), MIB)
+                + excess("direct memory grew by %.1f MiB; ", ClientMemory::directBytes, bounds.directBytes(), MIB)
+                + excess("resident memory grew by %.1f MiB; ", ClientMemory::rssBytes, bounds.rssBytes(), MIB)
+                + excess("threads grew by %.1f; ", ClientMemory::threads, bounds.threads(), 1);
+        return problem.trim();
     }
 
-    private void append(StringBuilder problem, String description, ToLongFunction<ClientMemory> figure, double bound) {
+    private String excess(String format, ToLongFunction<ClientMemory> figure, double bound, double unit) {
         double growth = growth(figure);
-        if (growth > bound) {
-            problem.append(String.format(Locale.ROOT, "%s grew by %.1f MiB; ", description, growth / MIB));
-        }
+        return growth > bound ? String.format(Locale.ROOT, format, growth / unit) : "";
     }
 
     private double growth(ToLongFunction<ClientMemory> figure) {
@@ -71,7 +67,7 @@ final class SoakSamples {
         put(line, "directBytes", ClientMemory::directBytes);
         put(line, "rssBytes", ClientMemory::rssBytes);
         put(line, "threads", ClientMemory::threads);
-        line.put("sampledAtS", thinned().stream().map(Sample::second).toList());
+        line.put("sampledAtS", thinned(Sample::second));
     }
 
     private void put(ResultLine line, String name, ToLongFunction<ClientMemory> figure) {
@@ -79,19 +75,14 @@ final class SoakSamples {
         if (enough()) {
             line.put("client" + upper + "Growth", growth(figure));
         }
-        line.put(
-                "client" + upper,
-                thinned().stream()
-                        .map(sample -> figure.applyAsLong(sample.memory()))
-                        .toList());
+        line.put("client" + upper, thinned(sample -> figure.applyAsLong(sample.memory())));
     }
 
-    private List<Sample> thinned() {
+    private <T> List<T> thinned(Function<Sample, T> figure) {
         int stride = (samples.size() + MOST_PRINTED - 1) / MOST_PRINTED;
-        List<Sample> some = new ArrayList<>();
-        for (int i = 0; i < samples.size(); i += stride) {
-            some.add(samples.get(i));
-        }
-        return some;
+        return IntStream.iterate(0, i -> i < samples.size(), i -> i + stride)
+                .mapToObj(samples::get)
+                .map(figure)
+                .toList();
     }
 }

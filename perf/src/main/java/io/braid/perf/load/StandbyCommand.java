@@ -65,8 +65,8 @@ public final class StandbyCommand extends ClusterBenchmark {
         List<TopicPartition> partitions = IntStream.range(0, active)
                 .mapToObj(i -> new TopicPartition(name((int) (topics - 1 - (long) i * topics / active)), 0))
                 .toList();
-        Map<String, Object> reading = Brokers.at(standby).forKafka();
-        reading.putAll(Map.of("allow.auto.create.topics", false, "auto.offset.reset", "earliest"));
+        Map<String, Object> reading =
+                Brokers.at(standby).with(Map.of("allow.auto.create.topics", false, "auto.offset.reset", "earliest"));
         try (var producer =
                         new KafkaProducer<>(cluster.brokers().forKafka(), new LongSerializer(), new LongSerializer());
                 var consumer = new KafkaConsumer<>(reading, new LongDeserializer(), new LongDeserializer())) {

@@ -1,6 +1,7 @@
 package io.braid.perf.load;
 
 import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.ChildProcess;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
@@ -61,7 +62,7 @@ public final class TenantsCommand extends InterferenceCommand {
         Feed feed = feed(producer);
         SendLatencies times = new SendLatencies();
         Driver flood = new Driver();
-        ClientProcess.serve(() -> {
+        ChildProcess.serve(() -> {
             flood.throwIfFailed();
             if (flood.isDone()) {
                 flood.start("perf-flood", () -> feed.fullSpeed(TimeUnit.HOURS.toNanos(1), times));
@@ -76,7 +77,7 @@ public final class TenantsCommand extends InterferenceCommand {
     }
 
     /** Returns the number of records acknowledged to the throttled producer. The first call starts it. */
-    private static long acknowledged(ClientProcess other) throws IOException {
+    private static long acknowledged(ChildProcess other) throws IOException {
         String records = other.requestLine().join();
         if (records.isEmpty()) {
             throw new IOException("the throttled producer exited");

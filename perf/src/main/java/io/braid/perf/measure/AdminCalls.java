@@ -11,14 +11,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InterruptException;
@@ -67,15 +70,15 @@ public final class AdminCalls {
 
     /** Creates numbered topics of one partition each, unless they exist. */
     public static void createMissing(Admin admin, int count, int perRequest, IntFunction<String> name) {
-        for (int from = 0; from < count; from += perRequest) {
-            List<NewTopic> page = IntStream.range(from, Math.min(count, from + perRequest))
-                    .mapToObj(number -> topic(name.apply(number), 1))
-                    .toList();
-            for (KafkaFuture<Void> created : admin.createTopics(page).values().values()) {
-                try {
-                    get(created);
-                } catch (TopicExistsException e) { // An earlier run has created the topic.
-                }
+        Pages.of(count, perRequest, number -> topic(name.apply(number), 1)).forEach(page -> createMissing(admin, page));
+    }
+
+    public static void createMissing(Admin admin, List<NewTopic> topics) {
+        for (KafkaFuture<Void> created : admin.createTopics(topics).values().values()) {
+            try {
+                get(created);
+            } catch (TopicExistsException e) {
+                // An earlier run or attempt has created the topic.
             }
         }
     }
@@ -85,19 +88,28 @@ public final class AdminCalls {
         List<AlterConfigOp> changes = new ArrayList<>();
         settings.forEach(
                 (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        for (int from = 0; from < names.size(); from += RESOURCES_PER_REQUEST) {
-            Map<ConfigResource, Collection<AlterConfigOp>> request = new HashMap<>();
-            for (String name : names.subList(from, Math.min(names.size(), from + RESOURCES_PER_REQUEST))) {
-                request.put(new ConfigResource(type, name), changes);
-            }
-            get(admin.incrementalAlterConfigs(request).all());
-        }
+        Pages.of(names.size(), RESOURCES_PER_REQUEST, i -> new ConfigResource(type, names.get(i)))
+                .forEach(page -> {
+                    Map<ConfigResource, Collection<AlterConfigOp>> request = new HashMap<>();
+                    page.forEach(resource -> request.put(resource, changes));
+                    get(admin.incrementalAlterConfigs(request).all());
+                });
     }
 
     public static List<TopicPartitionInfo> partitions(Admin admin, String topic) {
         return get(admin.describeTopics(List.of(topic)).allTopicNames())
                 .get(topic)
                 .partitions();
+    }
+
+    public static Map<TopicPartition, Long> endOffsets(
+            Admin admin, Collection<TopicPartition> partitions, IsolationLevel isolation) {
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        get(admin.listOffsets(latest, new ListOffsetsOptions(isolation)).all())
+                .forEach((partition, end) -> ends.put(partition, end.offset()));
+        return ends;
     }
 
     /** Returns the address of each partition's leader. */

@@ -9,21 +9,15 @@ import io.braid.client.consumer.PartitionSet;
 import io.braid.client.consumer.RebalanceListener;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Adapts Braid's consumer. */
-final class BraidLoadConsumer implements LoadConsumer {
+/** Adapts and owns a Braid consumer. */
+public record BraidLoadConsumer(Consumer<byte[], byte[]> consumer) implements LoadConsumer {
     private static final Duration CLOSE = Duration.ofSeconds(5);
-
-    private final Consumer<byte[], byte[]> consumer;
-
-    BraidLoadConsumer(Consumer<byte[], byte[]> consumer) {
-        this.consumer = consumer;
-    }
 
     /** Creates a consumer; throws IllegalArgumentException for unsupported settings. */
     static BraidLoadConsumer of(Brokers brokers, Map<String, String> kafkaSettings) {
@@ -47,26 +41,27 @@ final class BraidLoadConsumer implements LoadConsumer {
     }
 
     @Override
-    public void seekToBeginning(Collection<TopicPartition> partitions) {
+    public void assignFromBeginning(Collection<TopicPartition> partitions) {
+        consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
     }
 
     @Override
-    public void subscribe(String topic, Assignments assignments) {
+    public void subscribe(String topic, ConsumerRebalanceListener listener) {
         consumer.subscribe(List.of(topic), new RebalanceListener() {
             @Override
             public void onAssigned(PartitionSet added) {
-                assignments.onAssigned(added.toTopicPartitions());
+                listener.onPartitionsAssigned(added.toTopicPartitions());
             }
 
             @Override
             public void onRevoked(PartitionSet revoked) {
-                assignments.onRevoked(revoked.toTopicPartitions());
+                listener.onPartitionsRevoked(revoked.toTopicPartitions());
             }
 
             @Override
             public void onLost(PartitionSet lost) {
-                assignments.onRevoked(lost.toTopicPartitions());
+                listener.onPartitionsLost(lost.toTopicPartitions());
             }
         });
     }
@@ -81,9 +76,7 @@ final class BraidLoadConsumer implements LoadConsumer {
     }
 
     @Override
-    public void commit(Map<TopicPartition, Long> nextOffsets) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        nextOffsets.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+    public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         consumer.commit(offsets);
     }
 

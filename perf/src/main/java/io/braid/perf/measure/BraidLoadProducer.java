@@ -7,17 +7,10 @@ import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
 
-/** Adapts Braid's producer. */
-final class BraidLoadProducer implements LoadProducer {
+/** Adapts and owns a Braid producer. */
+public record BraidLoadProducer(Producer<byte[], byte[]> producer) implements LoadProducer {
     private static final int DEFAULT_MAX_REQUEST_BYTES = 1 << 20;
-
-    private final Producer<byte[], byte[]> producer;
-
-    BraidLoadProducer(Producer<byte[], byte[]> producer) {
-        this.producer = producer;
-    }
 
     /** Creates a producer; throws IllegalArgumentException for invalid settings. */
     static BraidLoadProducer of(ProducerSettings settings) {
@@ -59,11 +52,6 @@ final class BraidLoadProducer implements LoadProducer {
     @Override
     public long bufferedBytes() {
         return producer.bufferedBytes();
-    }
-
-    @Override
-    public Map<String, Double> figures() {
-        return Map.of();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.braid.perf.measure;
 
 import io.braid.client.ClientConfig;
+import io.braid.client.network.ClientSecurity;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +29,7 @@ public record Brokers(String bootstrap, ClientProperties properties) {
 
     /** Returns whether the connection uses neither TLS nor authentication. */
     public boolean plain() {
-        return properties.plain();
+        return properties.security() == ClientSecurity.NONE;
     }
 
     /** Returns a new, mutable configuration for any kafka-clients client. */
@@ -53,7 +54,8 @@ public record Brokers(String bootstrap, ClientProperties properties) {
         return new KafkaConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
-    private Map<String, Object> with(Map<String, ?> settings) {
+    /** Like {@link #forKafka}, with further settings. */
+    public Map<String, Object> with(Map<String, ?> settings) {
         Map<String, Object> all = forKafka();
         all.putAll(settings);
         return all;
@@ -61,6 +63,6 @@ public record Brokers(String bootstrap, ClientProperties properties) {
 
     /** Configures a Braid client, except for its bootstrap addresses. */
     public void applyTo(ClientConfig.Builder client) {
-        properties.applyTo(client);
+        properties.security().applyTo(client);
     }
 }

@@ -30,7 +30,7 @@ public enum ClientKind implements Named {
      */
     public LoadProducer producer(ProducerSettings settings) {
         return this == KAFKA
-                ? LoadProducer.of(settings.brokers().producer(settings.values()))
+                ? new KafkaLoadProducer(settings.brokers().producer(settings.values()))
                 : BraidLoadProducer.of(settings);
     }
 

@@ -1,6 +1,5 @@
 package io.braid.perf.measure;
 
-import io.braid.client.ClientConfig;
 import io.braid.client.network.ClientSecurity;
 import io.braid.client.network.TokenSources;
 import java.io.IOException;
@@ -18,21 +17,11 @@ import java.util.Properties;
  * The contents of a Kafka client properties file, mainly {@code security.protocol}, {@code ssl.*} and {@code sasl.*}.
  * Braid's clients use only these keys; kafka-clients receives all of them. Immutable.
  */
-public final class ClientProperties {
+public record ClientProperties(Map<String, String> forKafka, ClientSecurity security) {
     /** No properties, which means PLAINTEXT. */
-    public static final ClientProperties NONE = new ClientProperties("", Map.of(), ClientSecurity.NONE);
+    public static final ClientProperties NONE = new ClientProperties(Map.of(), ClientSecurity.NONE);
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
-
-    private final String file;
-    private final Map<String, String> properties;
-    private final ClientSecurity security;
-
-    private ClientProperties(String file, Map<String, String> properties, ClientSecurity security) {
-        this.file = file;
-        this.properties = Map.copyOf(properties);
-        this.security = security;
-    }
 
     /**
      * Reads a properties file and the files that it references.
@@ -52,7 +41,7 @@ public final class ClientProperties {
             lines.stringPropertyNames()
                     .forEach(key -> read.put(key, lines.getProperty(key).strip()));
             TokenSources.allow(read);
-            return new ClientProperties(file, read, ClientSecurity.of(read));
+            return new ClientProperties(Map.copyOf(read), ClientSecurity.of(read));
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot read " + file + ": " + reason(e), e);
         } catch (IllegalArgumentException e) {
@@ -68,22 +57,5 @@ public final class ClientProperties {
             return "the file is not valid UTF-8";
         }
         return e instanceof AccessDeniedException ? "permission denied" : e.toString();
-    }
-
-    /** Returns the path of the file, or an empty string if there is none. */
-    public String file() {
-        return file;
-    }
-
-    boolean plain() {
-        return security == ClientSecurity.NONE;
-    }
-
-    Map<String, String> forKafka() {
-        return properties;
-    }
-
-    void applyTo(ClientConfig.Builder client) {
-        security.applyTo(client);
     }
 }

@@ -18,10 +18,9 @@ public abstract class ClusterBenchmark extends Benchmark {
 
     protected final Admin admin() {
         if (admin == null) {
-            Map<String, Object> settings = cluster.brokers().forKafka();
-            settings.putAll(Map.of(
-                    "client.id", "braid-perf-admin", "request.timeout.ms", CALL_MS, "default.api.timeout.ms", CALL_MS));
-            admin = Admin.create(settings);
+            Map<String, ?> settings = Map.of(
+                    "client.id", "braid-perf-admin", "request.timeout.ms", CALL_MS, "default.api.timeout.ms", CALL_MS);
+            admin = Admin.create(cluster.brokers().with(settings));
             defer(() -> {
                 admin.close(Duration.ZERO);
                 admin = null;

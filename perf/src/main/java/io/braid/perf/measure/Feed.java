@@ -1,6 +1,7 @@
 package io.braid.perf.measure;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
@@ -22,11 +23,25 @@ public final class Feed {
     private final SendFailures failures;
     private final AtomicLong sent = new AtomicLong();
 
-    /** Returns a feed that uses the library's partitioner for a single topic, and round-robin for several. */
+    /** Returns a feed that has its metadata. It uses the library's partitioner for one topic, and round-robin for several. */
     public static Feed even(LoadProducer producer, LoadTopics topics, int size, SendFailures failures) {
 
         IntSupplier choice = topics.topics() == 1 ? () -> LoadProducer.ANY_PARTITION : roundRobin(topics.partitions());
-        return new Feed(producer, topics, size, choice, failures);
+        return new Feed(producer, topics, size, choice, failures).fetchMetadata();
+    }
+
+    /**
+     * Writes the records that a consumer workload reads. Uses kafka-clients, so that every consumer library reads the
+     * same batches.
+     *
+     * @param log receives the progress
+     */
+    public static void fill(
+            ProducerSettings settings, LoadTopics topics, int size, long records, Consumer<String> log) {
+        settings.send(ClientKind.KAFKA, "cannot fill the topic", (producer, failures) -> {
+            Feed feed = even(producer, topics, size, failures);
+            new ProgressLines(log, "writing", feed::sent, size).during(() -> feed.send(records));
+        });
     }
 
     /** Returns a choice that cycles through the numbers below {@code count}. */
@@ -54,10 +69,11 @@ public final class Feed {
     }
 
     /** Fetches the metadata of all topics, so that the first records do not wait for it. */
-    public void fetchMetadata() {
+    public Feed fetchMetadata() {
         for (int topic = 0; topic < topics.topics(); topic++) {
             producer.partitionCount(name(topic));
         }
+        return this;
     }
 
     private String name(int topic) {

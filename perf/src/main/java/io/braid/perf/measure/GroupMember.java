@@ -39,7 +39,7 @@ public final class GroupMember implements AutoCloseable {
             } else {
                 consumer.subscribe(topics);
             }
-            return LoadConsumer.of(consumer, true);
+            return new KafkaLoadConsumer(consumer, true);
         }
         var consumer = Consumer.builder(brokers.bootstrap(), Deserializer.bytes(), Deserializer.bytes())
                 .client(brokers::applyTo)
@@ -51,7 +51,7 @@ public final class GroupMember implements AutoCloseable {
         } else {
             consumer.subscribe(topics);
         }
-        return LoadConsumer.of(consumer);
+        return new BraidLoadConsumer(consumer);
     }
 
     private static boolean isPattern(List<String> topics) {

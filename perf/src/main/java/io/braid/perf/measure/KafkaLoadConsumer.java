@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.CloseOptions.GroupMembershipOperation;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -13,18 +14,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** Adapts the kafka-clients consumer. */
-final class KafkaLoadConsumer implements LoadConsumer {
+/**
+ * Adapts and owns a kafka-clients consumer.
+ *
+ * @param leaves whether closing leaves the group, rather than letting the session time out
+ */
+public record KafkaLoadConsumer(KafkaConsumer<byte[], byte[]> consumer, boolean leaves) implements LoadConsumer {
     private static final Duration COMMIT = Duration.ofSeconds(10);
     private static final Duration CLOSE = Duration.ofSeconds(5);
-
-    private final KafkaConsumer<byte[], byte[]> consumer;
-    private final boolean leaves;
-
-    KafkaLoadConsumer(KafkaConsumer<byte[], byte[]> consumer, boolean leaves) {
-        this.consumer = consumer;
-        this.leaves = leaves;
-    }
 
     static KafkaLoadConsumer of(Brokers brokers, Map<String, String> overrides) {
         Map<String, Object> config = new HashMap<>(overrides);
@@ -45,23 +42,14 @@ final class KafkaLoadConsumer implements LoadConsumer {
     }
 
     @Override
-    public void seekToBeginning(Collection<TopicPartition> partitions) {
+    public void assignFromBeginning(Collection<TopicPartition> partitions) {
+        consumer.assign(partitions);
         consumer.seekToBeginning(partitions);
     }
 
     @Override
-    public void subscribe(String topic, Assignments assignments) {
-        consumer.subscribe(List.of(topic), new ConsumerRebalanceListener() {
-            @Override
-            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-                assignments.onAssigned(partitions);
-            }
-
-            @Override
-            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-                assignments.onRevoked(partitions);
-            }
-        });
+    public void subscribe(String topic, ConsumerRebalanceListener listener) {
+        consumer.subscribe(List.of(topic), listener);
     }
 
     @Override
@@ -74,9 +62,7 @@ final class KafkaLoadConsumer implements LoadConsumer {
     }
 
     @Override
-    public void commit(Map<TopicPartition, Long> nextOffsets) {
-        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        nextOffsets.forEach((partition, offset) -> offsets.put(partition, new OffsetAndMetadata(offset)));
+    public void commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         consumer.commitSync(offsets, COMMIT);
     }
 
@@ -87,10 +73,7 @@ final class KafkaLoadConsumer implements LoadConsumer {
 
     @Override
     public void close() {
-        CloseOptions options = CloseOptions.timeout(CLOSE);
-        consumer.close(
-                leaves
-                        ? options
-                        : options.withGroupMembershipOperation(CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP));
+        var membership = leaves ? GroupMembershipOperation.DEFAULT : GroupMembershipOperation.REMAIN_IN_GROUP;
+        consumer.close(CloseOptions.timeout(CLOSE).withGroupMembershipOperation(membership));
     }
 }

@@ -5,13 +5,8 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Adapts the kafka-clients producer. */
-final class KafkaLoadProducer implements LoadProducer {
-    private final KafkaProducer<byte[], byte[]> producer;
-
-    KafkaLoadProducer(KafkaProducer<byte[], byte[]> producer) {
-        this.producer = producer;
-    }
+/** Adapts and owns a kafka-clients producer. */
+public record KafkaLoadProducer(KafkaProducer<byte[], byte[]> producer) implements LoadProducer {
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The callback receives the result.

@@ -1,10 +1,10 @@
 package io.braid.perf.measure;
 
-import io.braid.client.consumer.Consumer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -12,35 +12,17 @@ import org.apache.kafka.common.TopicPartition;
  * as KafkaException, and a position outside the log as OffsetOutOfRangeException. Owned by one thread.
  */
 public interface LoadConsumer extends AutoCloseable {
-    /**
-     * Wraps and takes ownership of a kafka-clients consumer.
-     *
-     * @param leaves whether closing leaves the group, rather than letting the session time out
-     */
-    static LoadConsumer of(KafkaConsumer<byte[], byte[]> consumer, boolean leaves) {
-        return new KafkaLoadConsumer(consumer, leaves);
-    }
-
-    /** Wraps and takes ownership of a Braid consumer. */
-    static LoadConsumer of(Consumer<byte[], byte[]> consumer) {
-        return new BraidLoadConsumer(consumer);
-    }
 
     /** Replaces the assignment. The caller must then set a position for each partition. */
     void assign(Collection<TopicPartition> partitions);
 
     void seek(TopicPartition partition, long offset);
 
-    void seekToBeginning(Collection<TopicPartition> partitions);
-
     /** Replaces the assignment and seeks to the beginning of each partition. */
-    default void assignFromBeginning(Collection<TopicPartition> partitions) {
-        assign(partitions);
-        seekToBeginning(partitions);
-    }
+    void assignFromBeginning(Collection<TopicPartition> partitions);
 
-    /** Subscribes to a topic as a member of the configured group. */
-    void subscribe(String topic, Assignments assignments);
+    /** Subscribes to a topic as a member of the configured group. Lost partitions count as revoked. */
+    void subscribe(String topic, ConsumerRebalanceListener listener);
 
     /**
      * Waits for records and passes them to the visitor, in offset order within each partition.
@@ -55,7 +37,7 @@ public interface LoadConsumer extends AutoCloseable {
      *
      * @param nextOffsets the offsets of the next records to read
      */
-    void commit(Map<TopicPartition, Long> nextOffsets);
+    void commit(Map<TopicPartition, OffsetAndMetadata> nextOffsets);
 
     /** Returns the offset after the last readable record of each partition. */
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions);
@@ -67,13 +49,5 @@ public interface LoadConsumer extends AutoCloseable {
     @FunctionalInterface
     interface RecordVisitor {
         void onRecord(String topic, int partition, long offset, byte[] value);
-    }
-
-    /** Receives assignment changes during poll and close. */
-    interface Assignments {
-        void onAssigned(Collection<TopicPartition> partitions);
-
-        /** Called when partitions are revoked or lost. */
-        void onRevoked(Collection<TopicPartition> partitions);
     }
 }

@@ -1,10 +1,8 @@
 package io.braid.perf.measure;
 
-import io.braid.client.producer.Producer;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.producer.Callback;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
@@ -12,15 +10,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
  * key. Any thread may send.
  */
 public interface LoadProducer extends AutoCloseable {
-    /** Wraps and takes ownership of a kafka-clients producer. */
-    static LoadProducer of(KafkaProducer<byte[], byte[]> producer) {
-        return new KafkaLoadProducer(producer);
-    }
-
-    /** Wraps and takes ownership of a Braid producer. */
-    static LoadProducer of(Producer<byte[], byte[]> producer) {
-        return new BraidLoadProducer(producer);
-    }
 
     /** Leaves partitioning to the library. Both libraries use sticky partitioning. */
     int ANY_PARTITION = -1;
@@ -45,7 +34,9 @@ public interface LoadProducer extends AutoCloseable {
     long bufferedBytes();
 
     /** Returns library metrics for result lines: {@code batchBytesMean}, if available. */
-    Map<String, Double> figures();
+    default Map<String, Double> figures() {
+        return Map.of();
+    }
 
     /**
      * Closes the producer and fails records that are not acknowledged in time.

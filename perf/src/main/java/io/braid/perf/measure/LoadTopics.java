@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
@@ -97,7 +100,7 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
 
     /** Creates the topics. They may not accept writes yet on return. */
     public void create(Admin admin) {
-        create(admin, created -> {});
+        create(admin, Map.of(), created -> {});
     }
 
     public void create(Brokers brokers) {
@@ -106,26 +109,20 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
         }
     }
 
-    /** Creates the topics, and reports the number of partitions created so far after each request. */
-    public void create(Admin admin, IntConsumer progress) {
-        create(admin, Map.of(), progress);
-    }
-
-    /** Creates the topics with the given topic configuration. */
+    /** Creates the topics with a topic configuration, and reports the partitions created so far after each request. */
     public void create(Admin admin, Map<String, String> overrides, IntConsumer progress) {
         Map<String, String> configs = new HashMap<>(overrides);
         if (replicas > 1) {
             configs.putIfAbsent("min.insync.replicas", Integer.toString(replicas - 1));
         }
-        int created = 0;
-        for (List<Integer> request : requests()) {
-            List<NewTopic> topics = request.stream()
-                    .map(number -> new NewTopic(topic(number), partitionsOf(number), (short) replicas).configs(configs))
-                    .toList();
-            AdminCalls.get(admin.createTopics(topics).all());
-            created += topics.stream().mapToInt(NewTopic::numPartitions).sum();
-            progress.accept(created);
-        }
+        AtomicInteger created = new AtomicInteger();
+        requests(number -> new NewTopic(topic(number), partitionsOf(number), (short) replicas))
+                .forEach(topics -> {
+                    topics.forEach(topic -> topic.configs(configs));
+                    AdminCalls.get(admin.createTopics(topics).all());
+                    progress.accept(created.addAndGet(
+                            topics.stream().mapToInt(NewTopic::numPartitions).sum()));
+                });
     }
 
     /** Creates the topics, and waits until they accept writes. */
@@ -142,20 +139,12 @@ public record LoadTopics(String prefix, int partitions, int perTopic, int replic
     }
 
     public void delete(Admin admin) {
-        for (List<Integer> request : requests()) {
-            AdminCalls.get(admin.deleteTopics(request.stream().map(this::topic).toList())
-                    .all());
-        }
+        requests(this::topic)
+                .forEach(names -> AdminCalls.get(admin.deleteTopics(names).all()));
     }
 
-    /** Splits the topic numbers into requests that every broker accepts. */
-    private List<List<Integer>> requests() {
-        List<Integer> numbers = IntStream.range(0, topics()).boxed().toList();
-        int perRequest = Math.max(1, MAX_PARTITIONS_PER_REQUEST / perTopic);
-        List<List<Integer>> requests = new ArrayList<>();
-        for (int from = 0; from < numbers.size(); from += perRequest) {
-            requests.add(numbers.subList(from, Math.min(numbers.size(), from + perRequest)));
-        }
-        return requests;
+    /** Splits the topics into requests that every broker accepts. */
+    private <T> Stream<List<T>> requests(IntFunction<T> entry) {
+        return Pages.of(topics(), Math.max(1, MAX_PARTITIONS_PER_REQUEST / perTopic), entry);
     }
 }

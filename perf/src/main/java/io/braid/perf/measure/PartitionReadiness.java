@@ -1,6 +1,9 @@
 package io.braid.perf.measure;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -18,36 +21,48 @@ public final class PartitionReadiness {
 
     private PartitionReadiness() {}
 
-    /**
-     * Waits until the topics accept writes.
-     *
-     * @return the seconds waited
-     * @throws KafkaException with the first send error
-     */
-    public static double await(Brokers brokers, LoadTopics topics) {
-        long startedNs = System.nanoTime();
-        SendFailures failures = new SendFailures();
-        try (LoadProducer producer = producer(brokers, topics)) {
-            int last = topics.topics() - 1;
-            boolean all = topics.partitions() <= MAX_PROBES;
-            int from = all ? 0 : last * topics.perTopic();
-            int stride = Math.max(1, (topics.partitions() - from) / MAX_PROBES);
+    /** Waits until the topics accept writes, or throws a KafkaException with the first send error. */
+    public static void await(Brokers brokers, LoadTopics topics) {
+        int from = topics.partitions() <= MAX_PROBES ? 0 : (topics.topics() - 1) * topics.perTopic();
+        int stride = Math.max(1, (topics.partitions() - from) / MAX_PROBES);
+        // kafka-clients needs several hundred bytes per partition.
+        ClientKind client = topics.perTopic() >= MANY_IN_A_TOPIC ? ClientKind.BRAID : ClientKind.KAFKA;
+        ProducerSettings settings = client == ClientKind.BRAID ? ProducerSettings.of(brokers) : probeSettings(brokers);
+        settings.send(client, "the new partitions do not accept records", (producer, failures) -> {
             for (int i = from; i < topics.partitions(); i += stride) {
                 producer.send(topics.topicOf(i), topics.partitionOf(i), BYTE, failures);
             }
-            producer.flush();
-        }
-        failures.throwIfAny("the new partitions do not accept records");
-        return (System.nanoTime() - startedNs) / 1e9;
+        });
     }
 
-    /** Uses Braid's producer for huge topics, as kafka-clients needs several hundred bytes per partition. */
-    private static LoadProducer producer(Brokers brokers, LoadTopics topics) {
-        ProducerSettings settings = ProducerSettings.of(brokers);
-        if (topics.perTopic() >= MANY_IN_A_TOPIC) {
-            return ClientKind.BRAID.producer(settings);
-        }
-        return ClientKind.KAFKA.producer(
-                settings.with(Map.of("enable.idempotence", "false", "linger.ms", "0", "batch.size", "512")));
+    /**
+     * Checks that a broker serves its partitions by writing to a random sample of them.
+     *
+     * @param topics the topics, sampled in proportion to their partition counts
+     * @throws KafkaException if a record fails or the timeout expires
+     */
+    public static void probe(Brokers brokers, List<LoadTopics> topics, int records, Duration timeout, Random random) {
+        ProducerSettings settings = probeSettings(brokers)
+                .with("client.id", "braid-perf-probe")
+                .with("retry.backoff.max.ms", 200)
+                .with("reconnect.backoff.max.ms", 100)
+                .withTimeouts(timeout);
+        long all = topics.stream().mapToLong(LoadTopics::partitions).sum();
+        settings.send(ClientKind.KAFKA, "a probe record failed", (producer, failures) -> {
+            for (int i = 0; i < records; i++) {
+                int pick = (int) (random.nextDouble() * all);
+                int in = 0;
+                while (pick >= topics.get(in).partitions()) {
+                    pick -= topics.get(in++).partitions();
+                }
+                producer.send(topics.get(in).topicOf(pick), topics.get(in).partitionOf(pick), new byte[16], failures);
+            }
+        });
+    }
+
+    /** Returns the settings of a kafka-clients producer that sends each probe record immediately. */
+    private static ProducerSettings probeSettings(Brokers brokers) {
+        return ProducerSettings.of(brokers)
+                .with(Map.of("enable.idempotence", "false", "linger.ms", "0", "batch.size", "512"));
     }
 }

@@ -3,6 +3,7 @@ package io.braid.perf.measure;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * The settings of a producer of either library, with the keys of kafka-clients. Braid's producer uses only the keys that
@@ -32,6 +33,20 @@ public record ProducerSettings(Brokers brokers, Map<String, String> values) {
     /** Limits both the delivery of a record and the wait for memory or metadata. */
     public ProducerSettings withTimeouts(Duration timeout) {
         return with("delivery.timeout.ms", timeout.toMillis()).with("max.block.ms", timeout.toMillis());
+    }
+
+    /**
+     * Sends with a temporary producer, and waits for the acknowledgments.
+     *
+     * @param problem the message of the KafkaException if a send fails
+     */
+    public void send(ClientKind client, String problem, BiConsumer<LoadProducer, SendFailures> sends) {
+        SendFailures failures = new SendFailures();
+        try (LoadProducer producer = client.producer(this)) {
+            sends.accept(producer, failures);
+            producer.flush();
+        }
+        failures.throwIfAny(problem);
     }
 
     long number(String key) {

@@ -1,9 +1,9 @@
 package io.braid.perf.mirror;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Feed;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ProcessStats;
@@ -11,7 +11,8 @@ import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.RecordValues;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.measure.Wait;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Testbed;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,6 +35,8 @@ import picocli.CommandLine.Option;
                         + " Prints the throughput, and the CPU time of the Braid node plus the MirrorMaker worker.")
 public final class MirrorCommand extends Benchmark {
     private static final String HEAP = "1g";
+    private static final long POLL_MS = 100;
+    private static final Duration STALL = Duration.ofMinutes(2);
 
     @Option(
             names = "--kafka-home",
@@ -78,17 +83,15 @@ public final class MirrorCommand extends Benchmark {
         }
     }
 
-    private void fill(LocalCluster source, LoadTopics topic, long records) throws Exception {
+    private void fill(LocalCluster source, LoadTopics topic, long records) {
         topic.create(source.brokers());
         ProducerSettings settings = ProducerSettings.of(source.brokers())
                 .with("compression.type", compression)
                 .with("linger.ms", 100)
                 .with("enable.idempotence", false); // avoids KAFKA-15591 on the new topic
-        SendFailures failures = new SendFailures();
-        try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
+        settings.send(ClientKind.KAFKA, "cannot fill the source topic", (producer, failures) -> {
             new Feed(producer, topic, recordBytes, Feed.roundRobin(partitions), failures).send(records);
-        }
-        failures.throwIfAny("cannot fill the source topic");
+        });
     }
 
     private void copy(String copier, String source, LoadTopics topic, long records) throws Exception {
@@ -115,17 +118,36 @@ public final class MirrorCommand extends Benchmark {
             defer(() -> worker.destroyForcibly().onExit().join());
             pids.add(worker.pid());
         }
-        CopyWindow window = CopyWindow.measure(admin, topic.all(), records, pids);
-        double bytes = (double) window.records() * recordBytes;
+        // The first quarter of the records covers startup and most of the JIT compilation.
+        long measured = records - awaitCopy(admin, topic, records / 4);
+        UsageWindow window = UsageWindow.start(pids);
+        awaitCopy(admin, topic, records);
+        UsageWindow.Usage usage = window.stop();
+        double bytes = (double) measured * recordBytes;
         print(new ResultLine("mirror")
                 .put("copier", copier)
                 .put("partitions", partitions)
                 .put("recordBytes", recordBytes)
                 .put("compression", compression)
-                .put("records", window.records())
-                .put("seconds", window.seconds())
-                .put("mbPerS", bytes / 1e6 / window.seconds())
-                .put("cpuSecondsPerGb", window.cpuSeconds() / (bytes / 1e9))
+                .put("records", measured)
+                .put("seconds", usage.seconds())
+                .put("mbPerS", bytes / MB / usage.seconds())
+                .put("cpuSecondsPerGb", usage.brokerCpuSeconds() / (bytes / GB))
                 .put("rssAnonBytes", ProcessStats.processes(pids).getOrDefault("rssAnonBytes", 0L)));
+    }
+
+    /** Waits until the target's end offsets add up to at least {@code wanted}, and returns their sum. */
+    private static long awaitCopy(Admin target, LoadTopics topic, long wanted) {
+        return wanted - Wait.forNone("records are not copied", STALL, POLL_MS, () -> wanted - copied(target, topic));
+    }
+
+    private static long copied(Admin target, LoadTopics topic) {
+        try {
+            return AdminCalls.endOffsets(target, topic.all(), IsolationLevel.READ_UNCOMMITTED).values().stream()
+                    .mapToLong(Long::longValue)
+                    .sum();
+        } catch (KafkaException e) {
+            return 0; // The copier has not created the topic yet.
+        }
     }
 }

@@ -162,6 +162,10 @@ public class LocalCluster implements AutoCloseable {
         nodes.get(node).kill();
     }
 
+    public final void killAll() {
+        nodes.values().forEach(NodeProcess::kill);
+    }
+
     /** Sends SIGSTOP. The node stops responding, but its connections stay open. */
     public void pause(int node) throws IOException, InterruptedException {
         nodes.get(node).pause();
@@ -219,6 +223,6 @@ public class LocalCluster implements AutoCloseable {
     /** Kills the running nodes and keeps their data. */
     @Override
     public void close() {
-        nodes.values().forEach(NodeProcess::kill);
+        killAll();
     }
 }

@@ -1,11 +1,11 @@
 package io.braid.perf.pipeline;
 
+import io.braid.perf.measure.Named;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The scenarios, each with the result fields that are compared across partition counts. */
-enum Scenario {
+enum Scenario implements Named {
     STEADY,
     PATTERN,
     REBALANCE,
@@ -32,6 +32,6 @@ enum Scenario {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return text();
     }
 }

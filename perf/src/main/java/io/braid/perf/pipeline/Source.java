@@ -2,13 +2,16 @@ package io.braid.perf.pipeline;
 
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.Serializer;
+import io.braid.perf.measure.BraidLoadProducer;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
+import io.braid.perf.measure.KafkaLoadProducer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.Pages;
 import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import java.time.Duration;
@@ -35,8 +38,8 @@ final class Source implements AutoCloseable {
 
     Source(ClientKind client, Brokers brokers, LoadTopics topics) {
         producer = client == ClientKind.KAFKA
-                ? LoadProducer.of(brokers.producer(Map.of()))
-                : LoadProducer.of(prepared(brokers, topics));
+                ? new KafkaLoadProducer(brokers.producer(Map.of()))
+                : new BraidLoadProducer(prepared(brokers, topics));
         this.topics = topics;
         SplittableRandom random = new SplittableRandom(1);
         feed = new Feed(
@@ -54,12 +57,8 @@ final class Source implements AutoCloseable {
     private static Producer<byte[], byte[]> prepared(Brokers brokers, LoadTopics topics) {
         var producer = Producer.builder(brokers.bootstrap(), Serializer.bytes(), Serializer.bytes())
                 .build();
-        for (int from = 0; from < topics.topics(); from += TOPICS_PER_STEP) {
-            producer.prepare(IntStream.range(from, Math.min(topics.topics(), from + TOPICS_PER_STEP))
-                            .mapToObj(topics::topic)
-                            .toList())
-                    .join();
-        }
+        Pages.of(topics.topics(), TOPICS_PER_STEP, topics::topic)
+                .forEach(names -> producer.prepare(names).join());
         return producer;
     }
 

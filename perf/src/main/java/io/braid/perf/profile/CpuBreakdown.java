@@ -19,11 +19,13 @@ final class CpuBreakdown {
     private static final List<String> BROKERS = List.of("io.braid.", "kafka.", "org.apache.kafka.");
 
     private final Map<Part, Ranking> places = new EnumMap<>(Part.class);
-    private double userSeconds;
-    private double kernelSeconds;
-    private double coldSeconds;
-    private long samples;
-    private long minorFaults;
+    double userSeconds;
+    double kernelSeconds;
+    long samples;
+    long minorFaults;
+
+    /** The time spent in interpreted or C1-compiled Java code. */
+    double coldSeconds;
 
     /** Adds the CPU time and the stack samples of one process over the same interval. */
     void add(ThreadTimes used, List<SampledStack> stacks) {
@@ -105,26 +107,5 @@ final class CpuBreakdown {
     /** Returns the most expensive call sites of a part, in descending order. */
     List<Ranking.Share> top(Part part, int limit) {
         return places.getOrDefault(part, new Ranking()).top(limit);
-    }
-
-    double userSeconds() {
-        return userSeconds;
-    }
-
-    double kernelSeconds() {
-        return kernelSeconds;
-    }
-
-    /** Returns the time spent in interpreted or C1-compiled Java code. */
-    double coldSeconds() {
-        return coldSeconds;
-    }
-
-    long samples() {
-        return samples;
-    }
-
-    long minorFaults() {
-        return minorFaults;
     }
 }

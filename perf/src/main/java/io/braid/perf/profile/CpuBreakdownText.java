@@ -3,9 +3,12 @@ package io.braid.perf.profile;
 import io.braid.perf.measure.Results;
 import io.braid.perf.measure.Sample;
 import io.braid.perf.measure.Table;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,20 +24,16 @@ final class CpuBreakdownText {
             return (broker.equals("braid") ? "Braid" : "Kafka") + (warm ? ", warm" : ", fresh");
         }
 
-        double median(ToDoubleFunction<Measurement> figure) {
-            return sample(figure).median();
+        double median(Part part) {
+            return Sample.of(rounds, one -> one.perGb(part)).median();
         }
 
         String cell(ToDoubleFunction<Measurement> figure, int decimals) {
-            Sample sample = sample(figure);
+            Sample sample = Sample.of(rounds, figure);
             String median = number(sample.median(), decimals);
             return sample.count() == 1
                     ? median
                     : median + " (" + number(sample.min(), decimals) + "-" + number(sample.max(), decimals) + ")";
-        }
-
-        private Sample sample(ToDoubleFunction<Measurement> figure) {
-            return Sample.of(rounds, figure);
         }
     }
 
@@ -58,30 +57,20 @@ final class CpuBreakdownText {
                 .map(rounds -> new Column(rounds.get(0).broker(), rounds.get(0).warm(), rounds))
                 .sorted(Comparator.comparing(Column::warm).thenComparing(Column::broker))
                 .toList();
-        Table table = new Table("", columns.stream().map(Column::title));
+        Map<String, ToDoubleFunction<SamplingWindow.Used>> seconds = new LinkedHashMap<>();
         for (Part part : Part.values()) {
-            row(table, part.text(), columns, one -> one.perGb(part), 2);
+            seconds.put(part.text(), used -> used.account().seconds(part));
         }
-        row(table, "all", columns, one -> one.perGb(one.used().account().seconds()), 2);
-        row(
-                table,
-                "  in the kernel",
-                columns,
-                one -> one.perGb(one.used().account().kernelSeconds()),
-                2);
-        row(
-                table,
-                "  in cold code",
-                columns,
-                one -> one.perGb(one.used().account().coldSeconds()),
-                2);
-        row(
-                table,
-                "kernel threads (additional)",
-                columns,
-                one -> one.perGb(one.used().kernelThreadSeconds()),
-                2);
-        row(table, "MB/s", columns, Measurement::mbPerS, 0);
+        seconds.put("all", used -> used.account().seconds());
+        seconds.put("  in the kernel", used -> used.account().kernelSeconds);
+        seconds.put("  in cold code", used -> used.account().coldSeconds);
+        seconds.put("kernel threads (additional)", SamplingWindow.Used::kernelThreadSeconds);
+        Table table = new Table("", columns.stream().map(Column::title));
+        seconds.forEach((label, figure) -> {
+            ToDoubleFunction<Measurement> perGb = one -> one.perGb(figure.applyAsDouble(one.used()));
+            table.row(label, columns.stream().map(column -> column.cell(perGb, 2)));
+        });
+        table.row("MB/s", columns.stream().map(column -> column.cell(Measurement::mbPerS, 0)));
         Load load = all.get(0).load();
         StringBuilder text = new StringBuilder(load.text() + (load.nodes() > 1 ? ", three nodes" : ""));
         text.append(": broker CPU seconds per GB, median (min-max)\n" + table.aligned() + "\n");
@@ -92,39 +81,22 @@ final class CpuBreakdownText {
         return text.toString();
     }
 
-    private static void row(
-            Table table, String label, List<Column> columns, ToDoubleFunction<Measurement> figure, int decimals) {
-        table.row(label, columns.stream().map(column -> column.cell(figure, decimals)));
-    }
-
     /** Appends the most expensive parts, their difference from Kafka, and their call sites. */
     private static void explain(StringBuilder text, Column ours, List<Column> columns) {
         text.append("most expensive parts of ").append(ours.title()).append(":\n");
-        Stream.of(Part.values())
-                .sorted(Comparator.comparingDouble((Part part) -> -ours.median(one -> one.perGb(part))))
-                .limit(PARTS_EXPLAINED)
-                .forEach(part -> {
-                    double median = ours.median(one -> one.perGb(part));
-                    text.append("  ").append(part.text()).append(' ').append(number(median, 2));
-                    columns.stream()
-                            .filter(column -> column.warm() == ours.warm()
-                                    && !column.broker().equals(ours.broker()))
-                            .forEach(kafka -> text.append(String.format(
-                                    Locale.ROOT,
-                                    ", %+.2f compared with Kafka",
-                                    median - kafka.median(one -> one.perGb(part)))));
-                    text.append('\n');
-                    places(text, part, ours.rounds().get(ours.rounds().size() - 1));
-                });
-    }
-
-    private static void places(StringBuilder text, Part part, Measurement last) {
-        for (Ranking.Share place : last.used().account().top(part, PLACES)) {
-            text.append("    ")
-                    .append(number(last.perGb(place.weight()), 3))
-                    .append("  ")
-                    .append(place.name())
-                    .append('\n');
+        Measurement last = ours.rounds().get(ours.rounds().size() - 1);
+        List<Part> parts = new ArrayList<>(List.of(Part.values()));
+        parts.sort(Comparator.comparingDouble(ours::median).reversed());
+        for (Part part : parts.subList(0, PARTS_EXPLAINED)) {
+            text.append("  " + part.text() + " " + number(ours.median(part), 2));
+            for (Column kafka : Results.where(columns, other -> other.warm() == ours.warm() && !other.equals(ours))) {
+                double difference = ours.median(part) - kafka.median(part);
+                text.append(String.format(Locale.ROOT, ", %+.2f compared with Kafka", difference));
+            }
+            text.append('\n');
+            for (Ranking.Share place : last.used().account().top(part, PLACES)) {
+                text.append("    " + number(last.perGb(place.weight()), 3) + "  " + place.name() + "\n");
+            }
         }
     }
 }

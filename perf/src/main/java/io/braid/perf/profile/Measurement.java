@@ -51,12 +51,12 @@ record Measurement(
         used.usage().putInto(line, bytes / TopicWorkload.RECORD_BYTES, bytes);
         new TreeMap<>(used.counters().counts()).forEach((name, count) -> line.put(name + "PerMb", count * MB / bytes));
         List<Ranking.Share> rest = account.top(Part.REST, PLACES);
-        return line.put("userSecondsPerGb", perGb(account.userSeconds()))
-                .put("kernelSecondsPerGb", perGb(account.kernelSeconds()))
-                .put("coldSecondsPerGb", perGb(account.coldSeconds()))
+        return line.put("userSecondsPerGb", perGb(account.userSeconds))
+                .put("kernelSecondsPerGb", perGb(account.kernelSeconds))
+                .put("coldSecondsPerGb", perGb(account.coldSeconds))
                 .put("kernelThreadSecondsPerGb", perGb(used.kernelThreadSeconds()))
-                .put("minorFaultsPerMb", account.minorFaults() * MB / bytes)
-                .put("samples", account.samples())
+                .put("minorFaultsPerMb", account.minorFaults * MB / bytes)
+                .put("samples", account.samples)
                 .put("restPlaces", rest.stream().map(Ranking.Share::name).toList())
                 .put(
                         "restPlaceSecondsPerGb",

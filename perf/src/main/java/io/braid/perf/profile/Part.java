@@ -1,27 +1,23 @@
 package io.braid.perf.profile;
 
+import io.braid.perf.measure.Named;
+
 /** A category of broker CPU time, called a part in this package. The constants are in table order. */
-enum Part {
-    RECEIVE("receive"),
-    CHECK("check"),
-    COPY("copy"),
-    PAGES("page allocation"),
-    WRITE_BACK("write-back"),
-    DELETION("deletion"),
-    JIT("JIT"),
-    GC("GC"),
-    SEND("send"),
-    WAKE_UPS("wake-ups"),
-    REST("rest");
+enum Part implements Named {
+    RECEIVE,
+    CHECK,
+    COPY,
+    PAGES,
+    WRITE_BACK,
+    DELETION,
+    JIT,
+    GC,
+    SEND,
+    WAKE_UPS,
+    REST;
 
-    private final String text;
-
-    Part(String text) {
-        this.text = text;
-    }
-
-    /** Returns the name used in tables and result lines. */
-    String text() {
-        return text;
+    @Override
+    public String text() {
+        return this == PAGES ? "page allocation" : this == JIT || this == GC ? name() : Named.super.text();
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.perf.profile;
 
+import java.util.DoubleSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -10,21 +11,24 @@ final class Profile {
     private static final double NANOS_PER_MS = 1e6;
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    private final Ranking methods = new Ranking();
-    private final Ranking nativeMethods = new Ranking();
-    private final Map<String, Ranking> stacks = new TreeMap<>();
-    private final Ranking threads = new Ranking();
-    private final Ranking allocations = new Ranking();
-    private final Ranking locks = new Ranking();
-    private final Ranking pauses = new Ranking();
-    private long samples;
-    private double cpuSum;
-    private long cpuCount;
+    final Ranking methods = new Ranking();
+    final Ranking nativeMethods = new Ranking();
+    /** The stacks by thread group. */
+    final Map<String, Ranking> stacks = new TreeMap<>();
+
+    final Ranking threads = new Ranking();
+    /** The allocated bytes by type and call site. */
+    final Ranking allocations = new Ranking();
+    /** The wait time in milliseconds by lock and call site. */
+    final Ranking locks = new Ranking();
+    /** The pause time in milliseconds by collector. */
+    final Ranking pauses = new Ranking();
+
+    private final DoubleSummaryStatistics cpu = new DoubleSummaryStatistics();
     private long heapAfterGcBytes = -1;
 
     /** Adds a sample of a thread running Java code. */
     void running(String thread, Stack stack) {
-        samples++;
         methods.add(stack.top(), 1);
         stacks.computeIfAbsent(kind(thread), kind -> new Ranking()).add(stack.text(STACK_DEPTH), 1);
     }
@@ -59,8 +63,7 @@ final class Profile {
 
     /** Adds the process's CPU load over one second, as a fraction of all processors. */
     void processCpu(double share) {
-        cpuSum += share;
-        cpuCount++;
+        cpu.accept(share);
     }
 
     /** Groups similar threads by replacing the numbers in their names with {@code N}. */
@@ -70,39 +73,7 @@ final class Profile {
 
     /** Returns the number of samples in Java code. */
     long samples() {
-        return samples;
-    }
-
-    Ranking methods() {
-        return methods;
-    }
-
-    Ranking nativeMethods() {
-        return nativeMethods;
-    }
-
-    /** Returns the stacks by thread group. */
-    Map<String, Ranking> stacks() {
-        return stacks;
-    }
-
-    Ranking threads() {
-        return threads;
-    }
-
-    /** Returns the allocated bytes by type and call site. */
-    Ranking allocations() {
-        return allocations;
-    }
-
-    /** Returns the wait time in milliseconds by lock and call site. */
-    Ranking locks() {
-        return locks;
-    }
-
-    /** Returns the pause time in milliseconds by collector. */
-    Ranking pauses() {
-        return pauses;
+        return (long) methods.total();
     }
 
     /** Returns the heap usage after the last GC, or -1 if there was none. */
@@ -112,6 +83,6 @@ final class Profile {
 
     /** Returns the mean CPU load in percent of all processors, or NaN without samples. */
     double cpuPercent() {
-        return cpuCount == 0 ? Double.NaN : 100 * cpuSum / cpuCount;
+        return cpu.getCount() == 0 ? Double.NaN : 100 * cpu.getAverage();
     }
 }

@@ -6,7 +6,6 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -53,7 +52,28 @@ public final class ProfileCommand extends Benchmark {
                 out.map(file -> Files.isDirectory(file.toAbsolutePath().resolveSibling("")) && !Files.isDirectory(file))
                         .orElse(true),
                 "--out must name a file in an existing directory");
-        profile(process(), err());
+        long process = process();
+        Jcmd jcmd = Jcmd.of(process);
+        Path directory = Files.createTempDirectory("braid-profile-");
+        defer(() -> Directories.remove(directory));
+        Path file = directory.resolve("profile.jfr");
+        Recording.begin(jcmd, directory);
+        long beganNs = System.nanoTime();
+        double took;
+        try {
+            log("recording for " + seconds + " s");
+            TimeUnit.SECONDS.sleep(seconds);
+        } finally {
+            took = (System.nanoTime() - beganNs) / 1e9;
+            Recording.end(jcmd, file);
+        }
+        Profile profile = Recording.read(file);
+        if (out.isPresent()) {
+            Files.copy(file, out.get(), StandardCopyOption.REPLACE_EXISTING);
+        }
+        ProfileText.print(profile, took, top, err());
+        ResultLine line = new ResultLine("profile").put("pid", process).put("seconds", took);
+        print(ProfileText.put(profile, took, top, line));
     }
 
     private long process() throws IOException {
@@ -64,44 +84,5 @@ public final class ProfileCommand extends Benchmark {
         return SocketOwners.find(at, SocketOwners.LISTENING, ProcessHandle.allProcesses(), ProcessHandle::pid)
                 .map(ProcessHandle::pid)
                 .orElseThrow(() -> new IOException("no process of this user is listening on local port " + at));
-    }
-
-    private void profile(long process, PrintWriter err) throws IOException, InterruptedException {
-        Jcmd jcmd = Jcmd.of(process);
-        Path directory = Files.createTempDirectory("braid-profile-");
-        try {
-            Path file = directory.resolve("profile.jfr");
-            double took = record(jcmd, directory, file, err);
-            Profile profile = Recording.read(file);
-            if (out.isPresent()) {
-                Files.copy(file, out.get(), StandardCopyOption.REPLACE_EXISTING);
-            }
-            ProfileText.print(profile, took, top, err);
-            ResultLine line = new ResultLine("profile").put("pid", process).put("seconds", took);
-            ProfileText.put(profile, took, top, line).print(out());
-        } finally {
-            Directories.remove(directory);
-        }
-    }
-
-    /** Records the process and returns the duration in seconds. */
-    private double record(Jcmd jcmd, Path directory, Path file, PrintWriter err)
-            throws IOException, InterruptedException {
-        Recording.begin(jcmd, directory);
-        boolean ended = false;
-        try {
-            long beganNs = System.nanoTime();
-            err.println("profile: recording for " + seconds + " s");
-            err.flush();
-            TimeUnit.SECONDS.sleep(seconds);
-            double took = (System.nanoTime() - beganNs) / 1e9;
-            Recording.end(jcmd, file);
-            ended = true;
-            return took;
-        } finally {
-            if (!ended) {
-                Recording.drop(jcmd);
-            }
-        }
     }
 }

@@ -4,7 +4,7 @@ import io.braid.perf.measure.ResultLine;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.function.Function;
 
 /** Formats a profile as tables and as a result line. Stateless. */
 final class ProfileText {
@@ -21,32 +21,19 @@ final class ProfileText {
                 profile.samples(),
                 seconds,
                 profile.cpuPercent());
-        table(out, "CPU by thread group", profile.threads().top(top), "");
-        table(out, "hottest methods", profile.methods().top(top), "");
+        table(out, "CPU by thread group", profile.threads.top(top), "");
+        table(out, "hottest methods", profile.methods.top(top), "");
         out.printf("%nhottest stacks by thread group, in percent of the group's samples%n");
-        for (Map.Entry<String, Ranking> thread : profile.stacks().entrySet()) {
-            out.printf(
-                    Locale.ROOT,
-                    "  %s (%.1f %% of all)%n",
-                    thread.getKey(),
-                    100 * thread.getValue().total() / profile.samples());
-            for (Ranking.Share stack : thread.getValue().top(STACKS_OF_A_THREAD)) {
-                out.printf(Locale.ROOT, "  %6.1f %%  %s%n", stack.percent(), stack.name());
-            }
-        }
-        table(
-                out,
-                "native code, including blocked threads",
-                profile.nativeMethods().top(top),
-                "");
-        double mbPerS = profile.allocations().total() / BYTES_PER_MB / seconds;
-        table(
-                out,
-                String.format(Locale.ROOT, "allocation sites (%.1f MB/s)", mbPerS),
-                profile.allocations().top(top),
-                "");
-        table(out, "lock contention", profile.locks().top(top), " ms");
-        table(out, "collections", profile.pauses().top(top), " ms of pauses");
+        profile.stacks.forEach((thread, stacks) -> {
+            out.printf(Locale.ROOT, "  %s (%.1f %% of all)%n", thread, 100 * stacks.total() / profile.samples());
+            stacks.top(STACKS_OF_A_THREAD).forEach(stack -> out.println(row(stack, "")));
+        });
+        table(out, "native code, including blocked threads", profile.nativeMethods.top(top), "");
+        double mbPerS = profile.allocations.total() / BYTES_PER_MB / seconds;
+        String allocationTitle = String.format(Locale.ROOT, "allocation sites (%.1f MB/s)", mbPerS);
+        table(out, allocationTitle, profile.allocations.top(top), "");
+        table(out, "lock contention", profile.locks.top(top), " ms");
+        table(out, "collections", profile.pauses.top(top), " ms of pauses");
         if (profile.heapAfterGcBytes() >= 0) {
             out.printf(Locale.ROOT, "  heap after the last GC: %.1f MB%n", profile.heapAfterGcBytes() / BYTES_PER_MB);
         }
@@ -59,52 +46,50 @@ final class ProfileText {
         if (rows.isEmpty()) {
             out.println("  none");
         }
-        for (Ranking.Share row : rows) {
-            if (unit.isEmpty()) {
-                out.printf(Locale.ROOT, "  %6.1f %%  %s%n", row.percent(), row.name());
-            } else {
-                out.printf(
-                        Locale.ROOT,
-                        "  %6d times %9.1f%s, max %.1f  %s%n",
-                        row.count(),
-                        row.weight(),
-                        unit,
-                        row.most(),
-                        row.name());
-            }
+        rows.forEach(row -> out.println(row(row, unit)));
+    }
+
+    private static String row(Ranking.Share row, String unit) {
+        if (unit.isEmpty()) {
+            return String.format(Locale.ROOT, "  %6.1f %%  %s", row.percent(), row.name());
         }
+        return String.format(
+                Locale.ROOT,
+                "  %6d times %9.1f%s, max %.1f  %s",
+                row.count(),
+                row.weight(),
+                unit,
+                row.most(),
+                row.name());
     }
 
     /** Adds the measurements. Each list of names has a parallel list of percentages or milliseconds. */
     static ResultLine put(Profile profile, double seconds, int top, ResultLine line) {
         line.put("samples", profile.samples());
         line.put("cpuPercentOfAllProcessors", profile.cpuPercent());
-        lists(line, "method", profile.methods().top(top), "Percent");
-        lists(line, "thread", profile.threads().top(top), "Percent");
-        lists(line, "native", profile.nativeMethods().top(top), "Percent");
-        line.put("allocatedMbPerS", profile.allocations().total() / BYTES_PER_MB / seconds);
-        lists(line, "allocation", profile.allocations().top(top), "Percent");
-        lists(line, "lock", profile.locks().top(top), "Ms");
-        line.put("lockWaitMs", profile.locks().total());
-        List<Ranking.Share> pauses = profile.pauses().top(Integer.MAX_VALUE);
-        line.put("gcCount", pauses.stream().mapToLong(Ranking.Share::count).sum());
-        line.put("gcPauseMs", profile.pauses().total());
-        line.put(
-                "gcMaxPauseMs",
-                pauses.stream().mapToDouble(Ranking.Share::most).max().orElse(0));
+        lists(line, "method", profile.methods.top(top), "Percents", Ranking.Share::percent);
+        lists(line, "thread", profile.threads.top(top), "Percents", Ranking.Share::percent);
+        lists(line, "native", profile.nativeMethods.top(top), "Percents", Ranking.Share::percent);
+        line.put("allocatedMbPerS", profile.allocations.total() / BYTES_PER_MB / seconds);
+        lists(line, "allocation", profile.allocations.top(top), "Percents", Ranking.Share::percent);
+        lists(line, "lock", profile.locks.top(top), "Ms", Ranking.Share::weight);
+        line.put("lockWaitMs", profile.locks.total());
+        line.put("gcCount", profile.pauses.all.getCount());
+        line.put("gcPauseMs", profile.pauses.total());
+        line.put("gcMaxPauseMs", Math.max(0, profile.pauses.all.getMax()));
         if (profile.heapAfterGcBytes() >= 0) {
             line.put("heapAfterGcBytes", profile.heapAfterGcBytes());
         }
         return line;
     }
 
-    private static void lists(ResultLine line, String description, List<Ranking.Share> rows, String unit) {
+    private static void lists(
+            ResultLine line,
+            String description,
+            List<Ranking.Share> rows,
+            String unit,
+            Function<Ranking.Share, Double> value) {
         line.put(description + "s", rows.stream().map(Ranking.Share::name).toList());
-        boolean percents = unit.equals("Percent");
-        line.put(
-                description + unit + (percents ? "s" : ""),
-                rows.stream()
-                        .map(row -> percents ? row.percent() : row.weight())
-                        .toList());
+        line.put(description + unit, rows.stream().map(value).toList());
     }
 }

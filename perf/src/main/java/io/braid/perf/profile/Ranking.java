@@ -1,20 +1,17 @@
 package io.braid.perf.profile;
 
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** Sums weights by name and ranks the names. Owned by one thread. */
 final class Ranking {
-    private final Map<String, Sum> sums = new HashMap<>();
-    private double total;
+    /** The weights of all names. */
+    final DoubleSummaryStatistics all = new DoubleSummaryStatistics();
 
-    private static final class Sum {
-        double weight;
-        long count;
-        double most;
-    }
+    private final Map<String, DoubleSummaryStatistics> sums = new HashMap<>();
 
     /**
      * The total of one name.
@@ -26,15 +23,12 @@ final class Ranking {
     record Share(String name, double weight, double percent, long count, double most) {}
 
     void add(String name, double weight) {
-        Sum sum = sums.computeIfAbsent(name, n -> new Sum());
-        sum.weight += weight;
-        sum.count++;
-        sum.most = Math.max(sum.most, weight);
-        total += weight;
+        sums.computeIfAbsent(name, n -> new DoubleSummaryStatistics()).accept(weight);
+        all.accept(weight);
     }
 
     double total() {
-        return total;
+        return all.getSum();
     }
 
     /** Returns the largest totals in descending order, breaking ties by name. */
@@ -46,7 +40,8 @@ final class Ranking {
                 .toList();
     }
 
-    private Share share(String name, Sum sum) {
-        return new Share(name, sum.weight, total == 0 ? 0 : 100 * sum.weight / total, sum.count, sum.most);
+    private Share share(String name, DoubleSummaryStatistics sum) {
+        double percent = total() == 0 ? 0 : 100 * sum.getSum() / total();
+        return new Share(name, sum.getSum(), percent, sum.getCount(), sum.getMax());
     }
 }

@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.lang.constant.ClassDesc;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import jdk.jfr.consumer.RecordedClass;
 import jdk.jfr.consumer.RecordedEvent;
@@ -42,11 +41,6 @@ final class Recording {
         if (!Files.exists(file)) {
             throw new IOException("the flight recording was not written: " + output);
         }
-    }
-
-    /** Stops recording and discards the data. */
-    static void drop(Jcmd jcmd) throws IOException, InterruptedException {
-        jcmd.run("JFR.stop", "name=" + NAME);
     }
 
     /** Aggregates a recording file. */
@@ -117,14 +111,12 @@ final class Recording {
     }
 
     private static Stack stack(RecordedEvent event) {
-        if (event.getStackTrace() == null) {
-            return new Stack(List.of());
-        }
-        List<String> frames = new ArrayList<>();
-        for (RecordedFrame frame : event.getStackTrace().getFrames()) {
-            frames.add(frame.getMethod().getType().getName() + "."
-                    + frame.getMethod().getName());
-        }
-        return new Stack(frames);
+        List<RecordedFrame> frames = event.getStackTrace() == null
+                ? List.of()
+                : event.getStackTrace().getFrames();
+        return new Stack(frames.stream()
+                .map(RecordedFrame::getMethod)
+                .map(method -> method.getType().getName() + "." + method.getName())
+                .toList());
     }
 }

@@ -1,13 +1,10 @@
 package io.braid.perf.profile;
 
-import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadConsumer;
-import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProducerSettings;
-import io.braid.perf.measure.SendFailures;
 import io.braid.perf.measure.SendLatencies;
 import io.braid.perf.measure.VerifyingReader;
 import io.braid.perf.nodes.Testbed;
@@ -25,19 +22,17 @@ final class TopicWorkload {
     static final int RECORD_BYTES = 1024;
     private static final int PARTITIONS = 16;
 
-    private final Brokers brokers;
-    private final int batchBytes;
+    private final ProducerSettings settings;
     private final LoadTopics topics;
     private final Admin admin;
     private long sent;
 
     /** Creates a topic with a replica on every node, and waits until it accepts writes. */
     TopicWorkload(Testbed nodes, int batchBytes) {
-        this.batchBytes = batchBytes;
-        brokers = nodes.brokers();
+        settings = ProducerSettings.of(nodes.brokers()).with("batch.size", batchBytes);
         admin = nodes.adminClient();
         String name = "perf-account-" + Long.toString(System.nanoTime(), 36);
-        topics = new LoadTopics(name, PARTITIONS, PARTITIONS, nodes.size()).createReady(admin, brokers);
+        topics = new LoadTopics(name, PARTITIONS, PARTITIONS, nodes.size()).createReady(admin, nodes.brokers());
     }
 
     /**
@@ -55,16 +50,11 @@ final class TopicWorkload {
     }
 
     private long produce(Consumer<Feed> sending) {
-        SendFailures failures = new SendFailures();
-        ProducerSettings settings = ProducerSettings.of(brokers).with("batch.size", batchBytes);
-        try (LoadProducer producer = ClientKind.KAFKA.producer(settings)) {
+        settings.send(ClientKind.KAFKA, "failed to send a record", (producer, failures) -> {
             Feed feed = Feed.even(producer, topics, RECORD_BYTES, failures);
-            feed.fetchMetadata();
             sending.accept(feed);
-            producer.flush();
             sent = feed.sent();
-        }
-        failures.throwIfAny("failed to send a record");
+        });
         return sent * RECORD_BYTES;
     }
 
@@ -74,7 +64,7 @@ final class TopicWorkload {
      * @return the total size of the values
      */
     long read() {
-        try (LoadConsumer consumer = ClientKind.KAFKA.consumer(brokers, Map.of())) {
+        try (LoadConsumer consumer = ClientKind.KAFKA.consumer(settings.brokers(), Map.of())) {
             String problem = new VerifyingReader(consumer).readAll(topics, sent);
             if (!problem.isEmpty()) {
                 throw new KafkaException("verification failed: " + problem);

@@ -4,11 +4,13 @@ import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import org.apache.kafka.clients.admin.NewTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,6 +24,8 @@ import picocli.CommandLine.Option;
         })
 public final class QueueCommand extends QueueBenchmark {
     private static final int WARM_UP_WORKERS = 4;
+    private static final int FIRST_BACKLOG = 20_000;
+    private static final int MAX_BACKLOG = 3_000_000;
 
     @Option(
             names = "--beside-kafka",
@@ -106,11 +110,11 @@ public final class QueueCommand extends QueueBenchmark {
             }
             log("comparing the orderings");
             double half = seconds / 2.0;
-            QueueLoad.Drained first = ordered.drain(half);
-            QueueLoad.Drained baseline = unordered.drain(half).plus(unordered.drain(half));
+            Drained first = ordered.drain(half);
+            Drained baseline = unordered.drain(half).plus(unordered.drain(half));
             ResultLine line = ordered.finish(first.plus(ordered.drain(half)), seconds);
             line.put("unorderedRecordsPerS", baseline.recordsPerS())
-                    .put("unorderedCpuMicrosPerRecord", baseline.cpuMicrosPerRecord())
+                    .put("unorderedCpuMicrosPerRecord", baseline.usage().brokerCpuSeconds() * 1e6 / baseline.records())
                     .put("throughputOfUnordered", line.number("recordsPerS") / baseline.recordsPerS());
             report(line, isGood(line) && isGood(unordered.finish(baseline, 1)));
         }
@@ -132,13 +136,26 @@ public final class QueueCommand extends QueueBenchmark {
         }
     }
 
-    /** One topic and its workers. */
+    /** The records that the workers drained, and the resources that this took. */
+    private record Drained(long records, UsageWindow.Usage usage) {
+        Drained plus(Drained other) {
+            return new Drained(records + other.records, usage.plus(other.usage));
+        }
+
+        double recordsPerS() {
+            return records / usage.seconds();
+        }
+    }
+
+    /** One topic with records of random keys, and its workers. */
     private final class Group implements AutoCloseable {
         private final String name = "queue-" + queues++;
-        private final QueueLoad load = new QueueLoad(name, partitions, keys, writer);
-        private final Workers workers = new Workers(name, load.ledger(), job -> {});
+        private final SplittableRandom random = new SplittableRandom(1);
+        private final JobLedger ledger = new JobLedger(keys);
+        private final Workers workers = new Workers(name, ledger, job -> {});
         private final int size;
         private final boolean ordered;
+        private double recordsPerS;
 
         Group(int size, boolean ordered) {
             this.size = size;
@@ -150,18 +167,40 @@ public final class QueueCommand extends QueueBenchmark {
             createQueue(
                     new NewTopic(name, partitions, (short) 1), ordered ? Map.of("share.ordering", "key") : Map.of());
             workers.start(node, size, properties);
-            load.atRate(workers, rate, 1); // opens every session
+            workers.measure(writer, rate, 1, this::add); // opens every session
         }
 
-        QueueLoad.Drained drain(double duration) throws Exception {
-            return load.drain(workers, node.pids(), duration);
+        /** Writes backlogs while the workers are paused, and measures only the draining, for about the given time in total. */
+        Drained drain(double duration) throws Exception {
+            Drained total = new Drained(0, new UsageWindow.Usage(0, 0, 0, 0, 0, 0));
+            while (total.usage().seconds() < 0.75 * duration) {
+                double expected = recordsPerS * (duration - total.usage().seconds());
+                int backlog = (int) Math.max(FIRST_BACKLOG, Math.min(MAX_BACKLOG, expected));
+                UsageWindow window = workers.paused(() -> {
+                    for (int i = 0; i < backlog; i++) {
+                        add(Job.UNTIMED);
+                    }
+                    writer.flush();
+                    return UsageWindow.start(node.pids());
+                });
+                workers.awaitRecords(ledger::pending);
+                Drained last = new Drained(backlog, window.stop());
+                recordsPerS = last.recordsPerS();
+                total = total.plus(last);
+            }
+            return total;
+        }
+
+        private void add(long dueNs) throws IOException, InterruptedException {
+            int key = random.nextInt(keys);
+            writer.add(name, key % partitions, ledger.next(key, dueNs));
         }
 
         /** Measures the latency, and checks all deliveries. */
-        ResultLine finish(QueueLoad.Drained drained, int duration) throws Exception {
-            load.atRate(workers, rate, 1);
+        ResultLine finish(Drained drained, int duration) throws Exception {
+            workers.measure(writer, rate, 1, this::add);
             UsageWindow window = UsageWindow.start(node.pids());
-            LatencyRecorder latencies = load.atRate(workers, rate, duration);
+            LatencyRecorder latencies = workers.measure(writer, rate, duration, this::add);
             double cpuSeconds = window.stop().brokerCpuSeconds();
 
             ResultLine line = line(size)
@@ -173,7 +212,7 @@ public final class QueueCommand extends QueueBenchmark {
             drained.usage().putInto(line, drained.records(), drained.records() * Job.BYTES);
             line.put("rate", rate).put("rateCpuMicrosPerRecord", cpuSeconds * 1e6 / latencies.count());
             latencies.putInto(line, "");
-            return line.put("good", load.ledger().putInto(line, ordered));
+            return line.put("good", ledger.putInto(line, ordered));
         }
 
         @Override

@@ -6,7 +6,6 @@ import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -42,8 +41,8 @@ final class Workers implements AutoCloseable {
 
     /** Starts the members, and waits until each has partitions. */
     void start(Testbed node, int count, Map<String, String> properties) {
-        Map<String, Object> all = new HashMap<>(properties);
-        all.putAll(Map.of("bootstrap.servers", node.bootstrap(), "group.id", queue, "enable.metrics.push", "false"));
+        Map<String, Object> all = node.brokers().with(properties);
+        all.putAll(Map.of("group.id", queue, "enable.metrics.push", "false"));
         for (int i = 0; i < count; i++) {
             driver.start("queue-worker-" + i, () -> work(all));
         }
@@ -53,9 +52,9 @@ final class Workers implements AutoCloseable {
 
     private long assigned(Admin admin) {
         try {
-            var group = AdminCalls.get(admin.describeShareGroups(List.of(queue)).all())
-                    .get(queue);
-            return group.members().stream()
+            var group =
+                    admin.describeShareGroups(List.of(queue)).describedGroups().get(queue);
+            return AdminCalls.get(group).members().stream()
                     .filter(member -> !member.assignment().topicPartitions().isEmpty())
                     .count();
         } catch (GroupIdNotFoundException e) {

@@ -1,10 +1,12 @@
 package io.braid.perf.replay;
 
+import io.braid.perf.measure.Wait;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
 import io.braid.perf.wire.Requests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -62,18 +64,16 @@ record Assignment(InetSocketAddress leader, String topic, List<Integer> partitio
     }
 
     /** Requests a producer id, and retries while the broker has none. */
-    long newProducerId() throws IOException, InterruptedException {
+    long newProducerId() throws IOException {
         InitProducerIdRequestData request = new InitProducerIdRequestData().setTransactionalId(null);
         try (Connection connection = new Connection(leader)) {
-            while (true) {
-                var response = connection.call(Api.INIT_PRODUCER_ID, request);
-                Errors error = Errors.forCode(response.errorCode());
-                if (!(error.exception() instanceof RetriableException)) {
-                    error.maybeThrow();
-                    return response.producerId();
-                }
-                Thread.sleep(RETRY_MS);
-            }
+            var response = Wait.forResult(
+                    Duration.ofMinutes(1),
+                    RETRY_MS,
+                    () -> connection.call(Api.INIT_PRODUCER_ID, request),
+                    result -> !(Errors.forCode(result.errorCode()).exception() instanceof RetriableException));
+            Errors.forCode(response.errorCode()).maybeThrow();
+            return response.producerId();
         }
     }
 

@@ -1,8 +1,9 @@
 package io.braid.perf.replay;
 
+import io.braid.perf.measure.ChildProcess;
+import io.braid.perf.measure.Commands;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,14 +25,15 @@ final class LimitServer implements Closeable {
             logs.add(new LimitLog(directory));
         }
         listener = ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        start(this::accept);
+        Thread acceptor = new Thread(this::accept, "limit-server");
+        acceptor.setDaemon(true);
+        acceptor.start();
     }
 
-    /** Accepts a directory and a partition count, prints the port, and runs until standard input is closed. */
-    public static void main(String[] arguments) throws IOException {
+    /** Accepts a directory and a partition count, and serves its port as a {@link ChildProcess}. */
+    public static void main(String[] arguments) throws Exception {
         try (LimitServer server = new LimitServer(Path.of(arguments[0]), Integer.parseInt(arguments[1]))) {
-            System.out.println(server.address().getPort());
-            System.in.transferTo(OutputStream.nullOutputStream());
+            ChildProcess.serve(() -> server.address().getPort());
         }
     }
 
@@ -39,22 +41,26 @@ final class LimitServer implements Closeable {
         return (InetSocketAddress) listener.getLocalAddress();
     }
 
+    /** Starts a server in a child process, with its files in the temporary directory. */
+    static ChildProcess spawn(int partitions) throws IOException {
+        List<String> heap = List.of("-Xms256m", "-Xmx1g", "-Xmn128m", "-XX:+UseSerialGC", "-XX:+AlwaysPreTouch");
+        // The server spends its time in the kernel, so C2 would cost more than it saves in a short run.
+        List<String> java = Commands.words(Commands.JAVA, heap, "-XX:TieredStopAtLevel=1");
+        List<String> main =
+                Commands.words(LimitServer.class.getName(), System.getProperty("java.io.tmpdir"), partitions);
+        return new ChildProcess("the minimal server did not start", java, main);
+    }
+
     private void accept() {
         try {
             while (true) {
-                start(new LimitConnection(listener.accept(), logs));
+                new Thread(new LimitConnection(listener.accept(), logs), "limit-server").start(); // also a daemon
             }
         } catch (IOException e) {
             if (listener.isOpen()) {
                 throw new UncheckedIOException(e);
             }
         }
-    }
-
-    private static void start(Runnable task) {
-        Thread thread = new Thread(task, "limit-server");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.braid.perf.replay;
 
 import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.ChildProcess;
 import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ProcessStats;
@@ -8,6 +9,7 @@ import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.List;
@@ -92,9 +94,11 @@ abstract class ReplayLoad extends ClusterBenchmark {
                 "one batch per partition needs " + encodedBytes + " bytes, but the limit is " + MAX_ENCODED_BYTES
                         + "; reduce --partitions or --batch");
         if (limit) {
-            try (LimitProcess server = new LimitProcess(partitions)) {
+            try (ChildProcess server = LimitServer.spawn(partitions)) {
+                int port = Integer.parseInt(server.requestLine().join());
+                var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
                 ResultLine line = new ResultLine(workload()).put("broker", "limit");
-                replay(line, "perf-replay", Collections.nCopies(partitions, server.address()), server.pids());
+                replay(line, "perf-replay", Collections.nCopies(partitions, address), List.of(server.pid()));
             }
         } else {
             ResultLine line = line(workload());

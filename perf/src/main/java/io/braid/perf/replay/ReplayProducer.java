@@ -1,5 +1,6 @@
 package io.braid.perf.replay;
 
+import io.braid.perf.measure.Pages;
 import io.braid.perf.wire.PlainFrames;
 import java.io.Closeable;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class ReplayProducer implements Closeable {
     private final PlainFrames frames;
     private long sent;
 
-    ReplayProducer(Assignment assignment, RequestShape shape) throws IOException, InterruptedException {
+    ReplayProducer(Assignment assignment, RequestShape shape) throws IOException {
         this.assignment = assignment;
         recordsPerBatch = shape.records();
         List<TopicPartition> partitions = assignment.topicPartitions();
@@ -41,10 +42,8 @@ final class ReplayProducer implements Closeable {
         JsonValues values = new JsonValues(partitions.get(0).partition());
         long passBytes = (long) partitions.size() * shape.records() * shape.valueBytes();
         for (long bytes = 0; bytes < CYCLE_BYTES; bytes += passBytes) {
-            for (int from = 0; from < partitions.size(); from += shape.batches()) {
-                var some = partitions.subList(from, Math.min(partitions.size(), from + shape.batches()));
-                cycle.add(new EncodedProduce(some, producerId, shape, values));
-            }
+            Pages.of(partitions.size(), shape.batches(), partitions::get)
+                    .forEach(some -> cycle.add(new EncodedProduce(some, producerId, shape, values)));
         }
         startOffsets = assignment.endOffsets();
         nextOffsets = startOffsets.clone();

@@ -72,7 +72,7 @@ final class Charts {
                         .forEach((count, lines) ->
                                 points.add(new Point(count, Results.median(lines, one.field()) * scale)));
                 Line style = one.equals(solid) ? Line.SOLID : Line.DASHED;
-                series.add(new Series(side.title() + one.suffix(), side == Side.BRAID ? 0 : 1, style, points));
+                series.add(new Series(side.title + one.suffix(), side == Side.BRAID ? 0 : 1, style, points));
             }
         }
         return Results.where(series, one -> !one.points().isEmpty());
@@ -85,7 +85,7 @@ final class Charts {
             for (String client : List.of("kafka", "braid")) {
                 List<Result> own = Results.where(
                         lines, line -> side.is(line) && line.client().equals(client));
-                String name = side.title() + (client.equals("kafka") ? ", kafka-clients" : ", Braid's client");
+                String name = side.title + (client.equals("kafka") ? ", kafka-clients" : ", Braid's client");
                 addBars(
                         series,
                         name,
@@ -104,7 +104,7 @@ final class Charts {
         for (Side side : Side.values()) {
             addBars(
                     series,
-                    side.title(),
+                    side.title,
                     cases,
                     name -> Results.median(Results.where(byTitle.get(name), side::is), "lostGapMaxMs"));
         }
@@ -129,10 +129,8 @@ final class Charts {
                 .filter(one -> one.ratio().isPresent())
                 .toList();
         List<BarPlot.Series> series = new ArrayList<>();
-        addBars(series, Side.BRAID.title(), shown, one -> one.ours()
-                .orElseThrow()
-                .median());
-        addBars(series, Side.KAFKA.title(), shown, one -> one.theirs()
+        addBars(series, Side.BRAID.title, shown, one -> one.ours().orElseThrow().median());
+        addBars(series, Side.KAFKA.title, shown, one -> one.theirs()
                 .orElseThrow()
                 .median());
         List<String> cases = shown.stream().map(Comparison::name).toList();

@@ -1,23 +1,28 @@
 package io.braid.perf.report;
 
 import io.braid.perf.measure.Table;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Builds a Markdown page. Owned by one thread. */
 final class Markdown {
-    private final StringBuilder text = new StringBuilder();
+    private final List<String> paragraphs = new ArrayList<>();
 
     Markdown heading(int level, String title) {
-        return line("#".repeat(level) + " " + title).line("");
+        return paragraph("#".repeat(level) + " " + title);
     }
 
+    /** Adds a paragraph, unless it is empty. */
     Markdown paragraph(String words) {
-        return line(words).line("");
+        if (!words.isEmpty()) {
+            paragraphs.add(words);
+        }
+        return this;
     }
 
     Markdown list(List<String> items) {
-        items.forEach(item -> line("- " + item));
-        return line("");
+        return lines("- ", items);
     }
 
     Markdown table(Table table) {
@@ -25,17 +30,14 @@ final class Markdown {
     }
 
     Markdown code(List<String> lines) {
-        lines.forEach(one -> line("    " + one));
-        return lines.isEmpty() ? this : line("");
+        return lines("    ", lines);
     }
 
-    private Markdown line(String one) {
-        text.append(one).append('\n');
-        return this;
+    private Markdown lines(String prefix, List<String> lines) {
+        return paragraph(lines.stream().map(prefix::concat).collect(Collectors.joining("\n")));
     }
 
-    /** Returns the page with exactly one trailing newline. */
     String text() {
-        return text.toString().stripTrailing() + "\n";
+        return String.join("\n\n", paragraphs) + "\n";
     }
 }

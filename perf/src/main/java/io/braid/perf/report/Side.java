@@ -1,27 +1,20 @@
 package io.braid.perf.report;
 
+import io.braid.perf.measure.Named;
+
 /** The broker implementation that a result belongs to. */
-enum Side {
+enum Side implements Named {
     BRAID("Braid"),
     KAFKA("Apache Kafka");
 
-    private final String title;
+    final String title;
 
     Side(String title) {
         this.title = title;
     }
 
-    String title() {
-        return title;
-    }
-
-    /** Returns the name used in result lines. */
-    String broker() {
-        return name().toLowerCase(java.util.Locale.ROOT);
-    }
-
     /** Returns whether the result is for this broker, with either client. */
     boolean is(Result result) {
-        return result.broker().equals(broker());
+        return result.broker().equals(text());
     }
 }

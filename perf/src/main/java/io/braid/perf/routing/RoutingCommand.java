@@ -2,6 +2,7 @@ package io.braid.perf.routing;
 
 import io.braid.client.producer.Producer;
 import io.braid.perf.measure.Acknowledgments;
+import io.braid.perf.measure.BraidLoadProducer;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
@@ -93,7 +94,7 @@ public final class RoutingCommand extends RoutingExperiment {
         List<LeaderChange> observed = new ArrayList<>();
         AtomicLong retried = new AtomicLong();
         Acknowledgments sent;
-        try (LoadProducer client = LoadProducer.of(producer)) {
+        try (LoadProducer client = new BraidLoadProducer(producer)) {
             sent = sendDuring(client, rate, () -> {
                 TimeUnit.SECONDS.sleep(warmUpSeconds);
                 double retriesBefore = retries.getAsDouble();

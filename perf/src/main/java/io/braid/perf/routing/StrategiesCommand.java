@@ -2,6 +2,7 @@ package io.braid.perf.routing;
 
 import io.braid.client.producer.ProducerRecord;
 import io.braid.perf.measure.Acknowledgments;
+import io.braid.perf.measure.BraidLoadProducer;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ResultLine;
@@ -75,7 +76,7 @@ final class StrategiesCommand extends RoutingExperiment {
     private ResultLine measureHealthy(RoutingMode strategy) throws Exception {
         ResultLine line = new ResultLine(strategy.strategy()).put("mbPerS", mbPerS(strategy));
         try (LoadProducer producer =
-                LoadProducer.of(builder(strategy, client -> {}).build())) {
+                new BraidLoadProducer(builder(strategy, client -> {}).build())) {
             sendDuring(
                     producer,
                     rate,
@@ -113,7 +114,7 @@ final class StrategiesCommand extends RoutingExperiment {
         log(strategy.strategy() + ", with node failures");
         moveLeadersTo(VICTIM); // Its failure then affects every record.
         try (LoadProducer producer =
-                LoadProducer.of(builder(strategy, client -> {}).build())) {
+                new BraidLoadProducer(builder(strategy, client -> {}).build())) {
             sendDuring(producer, rate, () -> TimeUnit.SECONDS.sleep(1));
             measureEvent("killed", producer, line, () -> {
                 cluster.nodes.kill(VICTIM);

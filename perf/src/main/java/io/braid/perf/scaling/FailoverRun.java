@@ -3,20 +3,27 @@ package io.braid.perf.scaling;
 import io.braid.perf.measure.Acknowledgments;
 import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.LoadTopics;
+import io.braid.perf.measure.PartitionReadiness;
+import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
 import io.braid.perf.measure.SteadyLoad;
 import io.braid.perf.nodes.Testbed;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -46,8 +53,8 @@ record FailoverRun(Testbed nodes, FailoverOptions plan, Consumer<String> progres
         Admin admin = nodes.adminClient();
         if (partitions > 0) {
             LoadTopics idle = new LoadTopics("idle", partitions, perTopic, REPLICAS);
-            idle.create(admin, created -> progress.accept(created + " partitions created"));
-            Probe.run(nodes.brokers(), List.of(idle), 100, TIMEOUT, new Random(1));
+            idle.create(admin, Map.of(), created -> progress.accept(created + " partitions created"));
+            PartitionReadiness.probe(nodes.brokers(), List.of(idle), 100, TIMEOUT, new Random(1));
         }
         topic.createReady(admin, nodes.brokers());
         Map<Integer, Integer> leaders = new HashMap<>();
@@ -55,12 +62,11 @@ record FailoverRun(Testbed nodes, FailoverOptions plan, Consumer<String> progres
                 .forEach(info -> leaders.put(info.partition(), info.leader().id()));
         int controller = AdminCalls.activeController(admin);
         int victim = plan.killsController ? controller : victim(leaders, controller);
+        long victimLed = Collections.frequency(leaders.values(), victim);
         line.put("loadedPartitions", plan.loaded)
                 .put("replicas", REPLICAS)
                 .put("rate", plan.rate)
-                .put(
-                        "victimLed",
-                        leaders.values().stream().filter(id -> id == victim).count())
+                .put("victimLed", victimLed)
                 .put("silent", plan.silent)
                 .put("victimIsController", victim == controller);
         long records = MetadataProbe.logEnd(admin);
@@ -83,13 +89,11 @@ record FailoverRun(Testbed nodes, FailoverOptions plan, Consumer<String> progres
      * experiment.
      */
     static int victim(Map<Integer, Integer> leaders, int controller) {
-        Map<Integer, Integer> led = new HashMap<>();
-        leaders.values().forEach(id -> led.merge(id, 1, Integer::sum));
-        return led.entrySet().stream()
-                .filter(one -> one.getKey() != controller)
-                .max(Map.Entry.<Integer, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
-                .orElseThrow(() -> new IllegalStateException("the active controller leads all partitions"))
-                .getKey();
+        Comparator<Integer> byPartitions = Comparator.comparing(id -> Collections.frequency(leaders.values(), id));
+        return leaders.values().stream()
+                .filter(id -> id != controller)
+                .max(byPartitions.thenComparing(id -> id))
+                .orElseThrow(() -> new IllegalStateException("the active controller leads all partitions"));
     }
 
     private void load(LoadTopics topic, Map<Integer, Integer> leaders, List<Integer> victims, ResultLine line)
@@ -100,19 +104,23 @@ record FailoverRun(Testbed nodes, FailoverOptions plan, Consumer<String> progres
                 .with("buffer.memory", BUFFER_BYTES)
                 .with(plan.silent ? SHORT_TIMEOUT : Map.of())
                 .withTimeouts(TIMEOUT);
-        try (Outage outage = new Outage(nodes, victims);
-                LoadProducer producer = ClientKind.parse(plan.client).producer(settings)) {
+        Driver restarts = new Driver();
+        try (LoadProducer producer = ClientKind.parse(plan.client).producer(settings)) {
             SteadyLoad load = new SteadyLoad(producer, topic.topic(0), plan.loaded, plan.rate, VALUE_BYTES);
             Acknowledgments ledger = load.ledger();
             int beforeKill = load.sendFor(plan.beforeSeconds);
             long killedNs = System.nanoTime();
-            outage.begin(plan.silent);
-            progress.accept((plan.silent ? "suspended nodes " : "killed nodes ") + victims);
-            if (plan.downSeconds > 0) {
-                load.sendFor(plan.downSeconds);
-                outage.end(TIMEOUT);
-                progress.accept("restarted the killed nodes");
+            for (int node : victims) {
+                if (plan.silent) {
+                    nodes.pause(node); // keeps its connections open
+                } else {
+                    nodes.kill(node);
+                }
             }
+            progress.accept((plan.silent ? "suspended nodes " : "killed nodes ") + victims);
+            load.sendFor(plan.downSeconds);
+            long launchedNs = System.nanoTime();
+            List<Recovery> recoveries = plan.downSeconds > 0 ? restart(victims, restarts) : List.of();
             int sent = load.sendFor(plan.afterSeconds - plan.downSeconds);
             long endNs = System.nanoTime();
             List<Double> lost = new ArrayList<>();
@@ -122,12 +130,46 @@ record FailoverRun(Testbed nodes, FailoverOptions plan, Consumer<String> progres
             put(line, "lost", lost);
             put(line, "other", others);
             if (plan.downSeconds > 0) {
-                outage.report(ledger, line);
+                restarts.finish();
+                putRecovery(line, recoveries, launchedNs, ledger);
             }
             producer.flush();
             line.put("sent", sent).put("acknowledged", ledger.count()).put("failed", ledger.failed());
             ledger.latencies(beforeKill / 2, beforeKill).putInto(line, "steady");
+        } finally {
+            restarts.interrupt();
         }
+    }
+
+    /** The time at which a restarted node was ready, and the CPU time that it had used. */
+    private record Recovery(boolean ready, long atNs, long cpuMs) {}
+
+    /** Restarts the nodes together. The driver's threads wait for them, and fill the returned list. */
+    private List<Recovery> restart(List<Integer> victims, Driver driver) throws IOException {
+        List<Recovery> recoveries = new CopyOnWriteArrayList<>();
+        for (int node : victims) {
+            nodes.launch(node);
+            driver.start("awaits-node", () -> {
+                boolean ready = nodes.awaitReady(node, TIMEOUT);
+                recoveries.add(new Recovery(ready, System.nanoTime(), ProcessStats.cpuMs(nodes.pid(node))));
+            });
+        }
+        progress.accept("restarted the killed nodes");
+        return recoveries;
+    }
+
+    /** Adds the time until the last node was ready, and from then until every partition accepted a write. */
+    private static void putRecovery(
+            ResultLine line, List<Recovery> recoveries, long launchedNs, Acknowledgments writes) {
+        if (!recoveries.stream().allMatch(Recovery::ready)) {
+            line.put("stopped", "a restarted node did not become ready");
+            return;
+        }
+        double readyMs =
+                Sample.of(recoveries, each -> (each.atNs() - launchedNs) / 1e6).max();
+        line.put("readyMs", readyMs)
+                .put("readyCpuMs", (long) Sample.of(recoveries, Recovery::cpuMs).max())
+                .put("allWrittenAfterReadyMs", writes.allWrittenMs(launchedNs) - readyMs);
     }
 
     private static void put(ResultLine line, String name, List<Double> gaps) {

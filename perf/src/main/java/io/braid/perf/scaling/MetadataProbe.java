@@ -1,5 +1,6 @@
 package io.braid.perf.scaling;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
 import io.braid.perf.wire.Api;
@@ -9,8 +10,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -52,15 +53,15 @@ final class MetadataProbe {
      *
      * @return the offset, or -1 if the request fails
      */
-    static long logEnd(Admin admin) throws InterruptedException {
+    static long logEnd(Admin admin) {
         try {
-            var quorum = admin.describeMetadataQuorum().quorumInfo().get(30, TimeUnit.SECONDS);
+            var quorum = AdminCalls.get(admin.describeMetadataQuorum().quorumInfo());
             return quorum.voters().stream()
                     .filter(voter -> voter.replicaId() == quorum.leaderId())
                     .mapToLong(voter -> voter.logEndOffset())
                     .findFirst()
                     .orElse(-1);
-        } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
+        } catch (KafkaException e) {
             return -1;
         }
     }

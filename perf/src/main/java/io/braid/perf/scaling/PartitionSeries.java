@@ -3,6 +3,7 @@ package io.braid.perf.scaling;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.NodeTimer;
+import io.braid.perf.measure.PartitionReadiness;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.DiskUse;
@@ -15,6 +16,7 @@ import io.braid.perf.wire.Filler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -99,11 +101,11 @@ final class PartitionSeries {
         try (Admin admin = node.brokers().admin()) {
             long logBefore = MetadataProbe.logEnd(admin);
             NodeTimer timer = new NodeTimer(node.pid(NODE));
-            topics.create(admin, created -> made.set(before + created));
+            topics.create(admin, Map.of(), created -> made.set(before + created));
             line.put("newPartitions", topics.partitions())
                     .put("newTopics", topics.topics())
                     .put("createMs", timer.elapsedMs());
-            Probe.run(node.brokers(), List.of(topics), PROBES_AFTER_CREATE, plan.limit(), random);
+            PartitionReadiness.probe(node.brokers(), List.of(topics), PROBES_AFTER_CREATE, plan.limit(), random);
             line.put("createdMs", timer.elapsedMs()).put("createCpuMs", timer.cpuMs());
             long logAfter = MetadataProbe.logEnd(admin);
             if (logBefore >= 0 && logAfter >= 0) {
@@ -152,7 +154,10 @@ final class PartitionSeries {
         List<LoadTopics> topics = filled.stream().map(Filler::topics).toList();
         node.launch(NODE);
         Driver probe = new Driver()
-                .start("probe", () -> Probe.run(node.brokers(), topics, PROBES_AFTER_START, plan.limit(), random));
+                .start(
+                        "probe",
+                        () -> PartitionReadiness.probe(
+                                node.brokers(), topics, PROBES_AFTER_START, plan.limit(), random));
         try {
             node.requireReady(NODE, plan.limit());
             line.put(name + "ReadyLineMs", msSince(startedNs));

@@ -4,9 +4,13 @@ import io.braid.perf.measure.ClusterBenchmark;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.wire.Api;
 import io.braid.perf.wire.Connection;
+import io.braid.perf.wire.RequestWindow;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,32 +44,23 @@ final class IdsCommand extends ClusterBenchmark {
     }
 
     private static void initialize(Connection connection, String run, int count) throws IOException {
-        ArrayDeque<String> requested = new ArrayDeque<>();
-        int next = 0;
-        while (next < count || !requested.isEmpty()) {
-            if (next < count && requested.size() < IN_FLIGHT) {
-                sendInit(connection, requested, run + next++);
-            } else {
-                String id = requested.remove();
-                if (!receiveInit(connection)) { // The coordinator is still loading.
-                    sendInit(connection, requested, id);
+        RequestWindow window = new RequestWindow(connection, Api.INIT_PRODUCER_ID, IN_FLIGHT);
+        Deque<Integer> waiting = IntStream.range(0, count).boxed().collect(Collectors.toCollection(ArrayDeque::new));
+        while (!waiting.isEmpty()) {
+            int number = waiting.remove();
+            var request = new InitProducerIdRequestData().setTransactionalId(run + number);
+            window.send(request.setTransactionTimeoutMs(TIMEOUT_MS), (body, tookNs) -> {
+                Errors error = Errors.forCode(Api.INIT_PRODUCER_ID.parse(body).errorCode());
+                if (error.exception() instanceof RetriableException) { // The coordinator is still loading.
+                    waiting.addFirst(number);
+                } else if (error != Errors.NONE) {
+                    throw error.exception(
+                            "the broker rejected a transactional id; this command requires a single-broker cluster");
                 }
+            });
+            if (waiting.isEmpty()) {
+                window.drain();
             }
         }
-    }
-
-    private static void sendInit(Connection connection, ArrayDeque<String> requested, String id) throws IOException {
-        var request = new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(TIMEOUT_MS);
-        connection.send(Api.INIT_PRODUCER_ID, request);
-        requested.add(id);
-    }
-
-    private static boolean receiveInit(Connection connection) throws IOException {
-        var response = Api.INIT_PRODUCER_ID.parse(connection.receive(Api.INIT_PRODUCER_ID));
-        Errors error = Errors.forCode(response.errorCode());
-        if (error == Errors.NONE || error.exception() instanceof RetriableException) {
-            return error == Errors.NONE;
-        }
-        throw error.exception("the broker rejected a transactional id; this command requires a single-broker cluster");
     }
 }

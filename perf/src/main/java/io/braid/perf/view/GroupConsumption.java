@@ -6,8 +6,8 @@ import io.braid.perf.measure.ClientMetrics;
 import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.LocalCluster;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.DoubleAdder;
@@ -22,10 +22,6 @@ import org.apache.kafka.common.KafkaException;
  * Used once, by one thread.
  */
 final class GroupConsumption {
-    private final String bootstrap;
-    private final int members;
-    private final Consumer<KafkaConsumer<byte[], byte[]>> subscription;
-    private final long wanted;
 
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong bytes = new AtomicLong();
@@ -36,33 +32,29 @@ final class GroupConsumption {
     private final Driver driver = new Driver();
 
     /**
-     * @param subscription subscribes one member
-     * @param wanted the number of records in the topics
-     */
-    GroupConsumption(String bootstrap, int members, Consumer<KafkaConsumer<byte[], byte[]>> subscription, long wanted) {
-        this.bootstrap = bootstrap;
-        this.members = members;
-        this.subscription = subscription;
-        this.wanted = wanted;
-    }
-
-    /**
      * Consumes the records and adds the results to the line: {@code firstRecordMs} and CPU usage since the group
      * started, {@code seconds} and rates between the first and the last record, {@code fetches}, {@code fetchMeanMs},
      * and {@code clientHeapBytes}, the growth of the heap after GC.
      *
+     * @param subscription subscribes one member
+     * @param wanted the number of records in the topics
      * @throws KafkaException if a member fails, the group stalls, or it receives too many records
      */
-    void run(List<Long> pids, Duration timeout, ResultLine line) {
+    void run(
+            LocalCluster node,
+            int members,
+            Consumer<KafkaConsumer<byte[], byte[]>> subscription,
+            long wanted,
+            ResultLine line) {
         long heapBefore = ClientMemory.afterGc().heapBytes();
         String group = "views-" + Long.toString(System.nanoTime(), 36);
-        UsageWindow window = UsageWindow.start(pids);
+        UsageWindow window = UsageWindow.start(node.pids());
         long startNs = System.nanoTime();
         try (driver) {
             for (int i = 0; i < members; i++) {
-                driver.start("member-" + i, () -> read(group));
+                driver.start("member-" + i, () -> read(node.brokers(), group, subscription));
             }
-            if (driver.awaitNone("records are missing", timeout, 1, () -> wanted - records.get()) < 0) {
+            if (driver.awaitNone("records are missing", ViewsCommand.TIMEOUT, 1, () -> wanted - records.get()) < 0) {
                 throw new KafkaException("the group received " + records + " records, but only " + wanted + " exist");
             }
             window.stop().putInto(line, records.get(), bytes.get());
@@ -76,9 +68,8 @@ final class GroupConsumption {
                 .put("fetchMeanMs", fetchMs.sum() / Math.max(1, fetches.sum()));
     }
 
-    private void read(String group) {
-        try (var consumer =
-                Brokers.at(bootstrap).consumer(Map.of("group.id", group, "auto.offset.reset", "earliest"))) {
+    private void read(Brokers brokers, String group, Consumer<KafkaConsumer<byte[], byte[]>> subscription) {
+        try (var consumer = brokers.consumer(Map.of("group.id", group, "auto.offset.reset", "earliest"))) {
             subscription.accept(consumer);
             while (!driver.stopping()) {
                 take(consumer.poll(Duration.ofMillis(100)));

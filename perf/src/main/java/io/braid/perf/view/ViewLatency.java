@@ -5,6 +5,7 @@ import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.GroupMember;
+import io.braid.perf.measure.KafkaLoadConsumer;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
@@ -73,7 +74,7 @@ final class ViewLatency {
     private static LoadConsumer subscribe(Brokers brokers, String view) {
         var consumer = brokers.consumer(Map.of("group.id", "views-latency", "auto.offset.reset", "latest"));
         consumer.subscribe(List.of(view));
-        return LoadConsumer.of(consumer, true);
+        return new KafkaLoadConsumer(consumer, true);
     }
 
     private void onRecord(String topic, int partition, long offset, byte[] value) {

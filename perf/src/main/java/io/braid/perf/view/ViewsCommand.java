@@ -1,8 +1,8 @@
 package io.braid.perf.view;
 
 import io.braid.perf.measure.AdminCalls;
-import io.braid.perf.measure.Backlog;
 import io.braid.perf.measure.Benchmark;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProducerSettings;
@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,7 +42,7 @@ public final class ViewsCommand extends Benchmark {
     private static final String PREFIX = "devices";
     private static final String VIEW = "all-devices";
     private static final String ORDINARY = "ordinary";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int QUIET_SECONDS = 10;
 
     /** Node settings that sort a segment's batches by partition as soon as the segment is sealed. */
@@ -112,7 +111,7 @@ public final class ViewsCommand extends Benchmark {
         LoadTopics ordinary = new LoadTopics(ORDINARY, shards, shards, 1);
         ordinary.create(node.adminClient());
         log("filling an ordinary topic");
-        Backlog.fill(ProducerSettings.of(node.brokers()), ordinary, recordBytes, all(topics), this::log);
+        Feed.fill(ProducerSettings.of(node.brokers()), ordinary, recordBytes, all(topics), this::log);
         if (sorted) {
             sort(node);
         }
@@ -153,27 +152,21 @@ public final class ViewsCommand extends Benchmark {
         log("waiting until the segments are sorted");
         node.stop(NODE);
         node.start();
-        String before = "";
+        List<Path> before = List.of();
         for (int quiet = 0; quiet < QUIET_SECONDS; quiet++) {
             TimeUnit.SECONDS.sleep(1);
-            String now = files(node.data(NODE));
+            List<Path> now = LiveDirectory.files(node.data(NODE)).keySet().stream()
+                    .filter(file -> file.toString().contains("shards"))
+                    .toList();
             quiet = now.equals(before) ? quiet : 0;
             before = now;
         }
     }
 
-    private static String files(Path directory) throws IOException {
-        return LiveDirectory.files(directory).keySet().stream()
-                .map(Path::toString)
-                .filter(file -> file.contains("shards"))
-                .collect(Collectors.joining("\n"));
-    }
-
     private ResultLine read(
             LocalCluster node, ResultLine line, int rep, Consumer<KafkaConsumer<byte[], byte[]>> subscription) {
         log("reading the " + line.string("what") + (rep == 0 ? " (warm-up)" : ""));
-        new GroupConsumption(node.bootstrap(), members, subscription, all((int) line.number("topics")))
-                .run(node.pids(), TIMEOUT, line.put("rep", rep));
+        new GroupConsumption().run(node, members, subscription, all((int) line.number("topics")), line.put("rep", rep));
         if (rep > 0) {
             print(line);
         }

@@ -6,9 +6,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -87,21 +86,16 @@ public record Filler(
         int stride = perRequest * pipelining.connections();
         RecordPattern pattern = new RecordPattern(recordBytes, null);
         ByteBuffer batches = ByteBuffer.allocate(perRequest * pattern.batchBytes());
-        Deque<Integer> sentRounds = new ArrayDeque<>();
         try (Connection connection = new Connection(address)) {
-            for (int round = fromRound; round < fromRound + rounds; round++) {
+            RequestWindow window = new RequestWindow(connection, Api.PRODUCE, pipelining.inFlight());
+            for (int round : IntStream.range(fromRound, fromRound + rounds).toArray()) {
                 for (int from = number * perRequest; from < topics.partitions(); from += stride) {
-                    connection.send(
-                            Api.PRODUCE, request(pattern, batches.clear(), topics.range(from, perRequest), round));
-                    sentRounds.add(round);
-                    if (sentRounds.size() == pipelining.inFlight()) {
-                        await(connection, sentRounds.remove());
-                    }
+                    int[] indexes = topics.range(from, perRequest);
+                    window.send(
+                            request(pattern, batches.clear(), indexes, round), (body, tookNs) -> check(body, round));
                 }
             }
-            for (int round : sentRounds) {
-                await(connection, round);
-            }
+            window.drain();
         }
     }
 
@@ -111,8 +105,8 @@ public record Filler(
         return Requests.produce(topics.at(indexes), batch).setAcks((short) 1);
     }
 
-    private void await(Connection connection, int round) throws IOException {
-        for (var topic : Api.PRODUCE.parse(connection.receive(Api.PRODUCE)).responses()) {
+    private void check(ByteBuffer body, int round) throws IOException {
+        for (var topic : Api.PRODUCE.parse(body).responses()) {
             for (ProduceResponseData.PartitionProduceResponse partition : topic.partitionResponses()) {
                 if (partition.errorCode() != Errors.NONE.code()) {
                     throw new IOException(topic.name() + "-" + partition.index() + " round " + round + ": "

@@ -26,7 +26,7 @@ public final class RecordPattern {
 
     private final byte[] template;
     private final int valueAt;
-    private final int valueBytes;
+    public final int valueBytes;
     private final CRC32C crc = new CRC32C();
 
     /** @param key the key of every record, or null */

@@ -34,7 +34,7 @@ class FleetClientTest {
         Retries retries = new Retries(Duration.ofSeconds(20));
         router = new Router(Brokers.at(broker.address()), new LoadTopics("fleet", PARTITIONS, PARTITIONS, 1), retries);
         writer = new FleetWriter(router, ledger, pattern, new AtomicLong());
-        writer.initProducers(2, retries);
+        writer.initProducers(2);
         for (int round = 0; round < 3; round++) {
             writer.writeInOrder(PARTITIONS, false);
         }

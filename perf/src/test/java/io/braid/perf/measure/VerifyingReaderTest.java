@@ -9,6 +9,8 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -31,13 +33,13 @@ class VerifyingReaderTest {
         public void seek(TopicPartition partition, long to) {}
 
         @Override
-        public void seekToBeginning(Collection<TopicPartition> partitions) {}
+        public void assignFromBeginning(Collection<TopicPartition> partitions) {}
 
         @Override
-        public void subscribe(String topic, Assignments assignments) {}
+        public void subscribe(String topic, ConsumerRebalanceListener listener) {}
 
         @Override
-        public void commit(Map<TopicPartition, Long> nextOffsets) {}
+        public void commit(Map<TopicPartition, OffsetAndMetadata> nextOffsets) {}
 
         @Override
         public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {

@@ -44,11 +44,11 @@ class CpuBreakdownTest {
         assertThat(account.seconds(Part.COPY)).isCloseTo(4, EXACT);
         assertThat(account.seconds(Part.JIT)).as("a thread without samples").isCloseTo(5, EXACT);
         assertThat(account.seconds()).as("total process time").isCloseTo(15, EXACT);
-        assertThat(account.coldSeconds()).isCloseTo(3, EXACT);
+        assertThat(account.coldSeconds).isCloseTo(3, EXACT);
         assertThat(account.top(Part.COPY, 5))
                 .extracting(Ranking.Share::name)
                 .containsExactly("generic_perform_write < io.braid.A.a");
-        assertThat(account.samples()).isEqualTo(14);
+        assertThat(account.samples).isEqualTo(14);
     }
 
     @Test

@@ -20,12 +20,12 @@ class ProfileTest {
         profile.running("braid-shard-2", new Stack(List.of("io.braid.A.hot", "io.braid.A.loop")));
         profile.running("main", new Stack(List.of("java.util.Cold.method", "io.braid.B.caller")));
 
-        List<Ranking.Share> methods = profile.methods().top(1);
+        List<Ranking.Share> methods = profile.methods.top(1);
 
         assertThat(methods).extracting(Ranking.Share::name).containsExactly("io.braid.A.hot");
         assertThat(methods.get(0).percent()).isEqualTo(75);
-        assertThat(profile.stacks()).containsOnlyKeys("braid-shard-N", "main");
-        assertThat(profile.stacks().get("braid-shard-N").top(1).get(0).name())
+        assertThat(profile.stacks).containsOnlyKeys("braid-shard-N", "main");
+        assertThat(profile.stacks.get("braid-shard-N").top(1).get(0).name())
                 .isEqualTo("io.braid.A.hot < io.braid.A.loop");
     }
 

@@ -74,9 +74,7 @@ final class ChaosRun extends ScenarioRun {
         if (options.transactions()) {
             transactions.readAll(RECOVERY);
         }
-        if (mix.isPresent()) {
-            mix.get().readAll(RECOVERY);
-        }
+        mix.ifPresent(each -> each.readAll(RECOVERY));
         if (options.store()) {
             log.accept("the store holds " + new SharedStore(plan.directory()).objects() + " objects");
         }
@@ -106,7 +104,7 @@ final class ChaosRun extends ScenarioRun {
         return Optional.of(clocks);
     }
 
-    private Mix startMix(Brokers brokers, Brokers gateways, PartitionMoves movable) throws InterruptedException {
+    private Mix startMix(Brokers brokers, Brokers gateways, PartitionMoves movable) {
         Mix mix = new Mix(brokers, gateways, history, options.seed);
         onClose(mix::close);
         admin.ignoreTopics(Mix.TRANSIENT_PREFIX);

@@ -5,17 +5,23 @@ import io.braid.chaos.check.Checker;
 import io.braid.chaos.check.Rollback;
 import io.braid.chaos.history.HistoryFile;
 import io.braid.chaos.history.Op;
-import io.braid.perf.measure.PerfCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code braid chaos check FILE}: checks a saved history. */
-@Command(name = "check", description = "Checks a saved history. Exits with 0 if it is valid, otherwise with 1.")
-final class CheckCommand extends PerfCommand {
+@Command(
+        name = "check",
+        mixinStandardHelpOptions = true,
+        description = "Checks a saved history. Exits with 0 if it is valid, otherwise with 1.")
+final class CheckCommand implements Callable<Integer> {
 
     @Parameters(paramLabel = "FILE", description = "The history.jsonl file of a run.")
     private Path file;
@@ -23,12 +29,18 @@ final class CheckCommand extends PerfCommand {
     @Option(names = "--json", description = "Prints one JSON object.")
     private boolean json;
 
+    @Spec
+    private CommandSpec spec;
+
     @Override
     public Integer call() throws IOException {
+        PrintWriter out = spec.commandLine().getOut();
         CheckReport report = check(file);
-        Map<String, Object> about = Map.of("history", file.toString());
-        out().println(json ? ReportText.json(report, Map.of(), about) : ReportText.of(report, Map.of()));
-        out().flush();
+        out.println(
+                json
+                        ? ReportText.json(report, Map.of(), Map.of("history", file.toString()))
+                        : ReportText.of(report, Map.of()));
+        out.flush();
         return report.valid() ? 0 : 1;
     }
 

@@ -22,11 +22,6 @@ abstract class ArchiveBenchmark extends Benchmark {
     /** The topic configuration that deletes local copies as soon as they are archived. */
     static final Map<String, String> ARCHIVE_ONLY = Map.of("remote.storage.enable", "true", "local.retention.ms", "1");
 
-    @FunctionalInterface
-    interface Measurement {
-        void run(ArchiveNodes nodes) throws Exception;
-    }
-
     @Option(names = "--heap", paramLabel = "SIZE", description = "Heap size per node.")
     private String heap = "1g";
 
@@ -46,6 +41,9 @@ abstract class ArchiveBenchmark extends Benchmark {
 
     @Option(names = "--limit", paramLabel = "SECONDS", description = "Fail if a step makes no progress for this long.")
     private int limitSeconds = 120;
+
+    /** The nodes of the last {@link #createNodes}. */
+    ArchiveNodes nodes;
 
     /** Runs the benchmark and adds its results. */
     abstract void measure(ResultLine line) throws Exception;
@@ -81,11 +79,10 @@ abstract class ArchiveBenchmark extends Benchmark {
                         free / GB));
     }
 
-    /** Runs a measurement on new nodes, which it must start. Only a failed run leaves files: the nodes' logs. */
-    final void onNodes(int count, Measurement measurement) throws Exception {
+    /** Creates stopped nodes, and defers their removal. Only a failed run leaves files: the nodes' logs. */
+    final void createNodes(int count) throws IOException {
         Testbed cluster = Testbed.braid(newDirectory(), count, heap, Map.of());
-        try (ArchiveNodes nodes = new ArchiveNodes(cluster, settings, Duration.ofSeconds(limitSeconds), this::log)) {
-            measurement.run(nodes);
-        }
+        nodes = new ArchiveNodes(cluster, settings, Duration.ofSeconds(limitSeconds), this::log);
+        defer(nodes::close);
     }
 }

@@ -8,12 +8,12 @@ import io.braid.perf.measure.PageCache;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.DiskUse;
-import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.nodes.Ports;
 import io.braid.perf.nodes.Steps;
 import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.nodes.Testbed;
+import io.braid.perf.wire.RecordPattern;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
 
 /**
  * The nodes, the directory store and the clients of one benchmark. Node 1 is the only controller, and the node that is
@@ -45,11 +44,11 @@ final class ArchiveNodes implements AutoCloseable {
             "log.retention.check.interval.ms", "1000",
             "backup.interval.ms", "-1");
 
-    private final LocalCluster cluster;
-    private final Path store;
+    final Testbed cluster;
+    final Path store;
+    final Steps steps;
     private final Map<String, String> overrides;
     private final Duration limit;
-    private final Steps steps;
     private final List<Fleet> fleets = new ArrayList<>();
 
     /** @param overrides the user's node configuration, which takes precedence over a benchmark's */
@@ -60,14 +59,6 @@ final class ArchiveNodes implements AutoCloseable {
         this.limit = limit;
         store = cluster.own(Files.createDirectory(cluster.setup().directory().resolve("store")));
         steps = cluster.steps(log, limit.plus(Steps.GRACE));
-    }
-
-    LocalCluster cluster() {
-        return cluster;
-    }
-
-    Steps steps() {
-        return steps;
     }
 
     Brokers brokers() {
@@ -83,7 +74,7 @@ final class ArchiveNodes implements AutoCloseable {
         all.putAll(overrides);
         all.keySet().removeIf(key -> !withStore && key.contains("remote.storage."));
         cluster.configure(node, all);
-        return steps.run("starting node " + node + (withStore ? " with" : " without") + " a store", 0, () -> {
+        return steps.run("starting node " + node + (withStore ? " with" : " without") + " a store", () -> {
             cluster.stop(node);
             cluster.launch(node);
             cluster.requireReady(node, limit);
@@ -99,11 +90,12 @@ final class ArchiveNodes implements AutoCloseable {
     }
 
     Fleet fleet(LoadTopics topics, int recordBytes, Map<String, String> configs) throws StepFailed {
-        Fleet fleet = new Fleet(brokers(), topics, recordBytes, limit, steps);
+        Fleet fleet = new Fleet(brokers(), topics, new RecordPattern(recordBytes, null), Map.of(), limit, steps);
         fleets.add(fleet);
-        try (Admin admin = brokers().admin()) {
-            fleet.create(admin, configs);
-        }
+        steps.run("creating the topics " + topics.prefix() + "-*", topics.partitions(), () -> {
+            fleet.createTopics(configs);
+            fleet.initProducers(1);
+        });
         return fleet;
     }
 
@@ -116,7 +108,7 @@ final class ArchiveNodes implements AutoCloseable {
         Path output = store.resolveSibling("command.out");
         List<String> command = Commands.words(
                 BraidNodes.command(), List.of(words), "--bootstrap=" + brokers().bootstrap());
-        steps.run("braid " + String.join(" ", words), 0, () -> {
+        steps.run("braid " + String.join(" ", words), () -> {
             Process process = new ProcessBuilder(command)
                     .redirectOutput(output.toFile())
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -175,10 +167,6 @@ final class ArchiveNodes implements AutoCloseable {
             } while (usage.brokerCpuSeconds() > QUIET_CORES * usage.seconds()
                     || localBytes() < steps.progress().get());
         });
-    }
-
-    Path store() {
-        return store;
     }
 
     /** Evicts a directory's files from the page cache. */

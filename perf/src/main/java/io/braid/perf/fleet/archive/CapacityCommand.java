@@ -41,27 +41,24 @@ final class CapacityCommand extends ArchiveBenchmark {
         line.put("partitions", partitions)
                 .put("recordBytes", recordBytes)
                 .put("localRetentionBytes", perPartition * partitions);
-        onNodes(1, nodes -> {
-            nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "30000"));
-            Fleet fleet = nodes.fleet(
-                    "devices",
-                    partitions,
-                    recordBytes,
-                    Map.of("remote.storage.enable", "true", "local.retention.bytes", Long.toString(perPartition)));
-            write(nodes, fleet, line);
-            idle(nodes, line);
-            log(line.text());
-            verify(nodes, fleet, line);
-            line.put("puts", nodes.metrics().puts())
-                    .put(
-                            "heapAfterGcBytes",
-                            ProcessStats.heapAfterGc(nodes.cluster().pid(1)));
-            fleet.drainRetriesInto(line);
-        });
+        createNodes(1);
+        nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "30000"));
+        Fleet fleet = nodes.fleet(
+                "devices",
+                partitions,
+                recordBytes,
+                Map.of("remote.storage.enable", "true", "local.retention.bytes", Long.toString(perPartition)));
+        write(fleet, line);
+        idle(line);
+        log(line.text());
+        verify(fleet, line);
+        line.put("puts", nodes.metrics().puts())
+                .put("heapAfterGcBytes", ProcessStats.heapAfterGc(nodes.cluster.pid(1)));
+        fleet.drainRetriesInto(line);
     }
 
-    private void write(ArchiveNodes nodes, Fleet fleet, ResultLine line) throws Exception {
-        UsageWindow window = UsageWindow.start(nodes.cluster().pids());
+    private void write(Fleet fleet, ResultLine line) throws Exception {
+        UsageWindow window = UsageWindow.start(nodes.cluster.pids());
         line.put("writeSeconds", fleet.fill(gb * GB))
                 .put("records", fleet.records())
                 .put("bytes", fleet.bytes())
@@ -71,7 +68,7 @@ final class CapacityCommand extends ArchiveBenchmark {
         line.put("writeCpuSeconds", window.stop().brokerCpuSeconds());
     }
 
-    private void idle(ArchiveNodes nodes, ResultLine line) throws Exception {
+    private void idle(ResultLine line) throws Exception {
         NodeMetrics before = nodes.metrics();
         log("idling");
         TimeUnit.SECONDS.sleep(idleSeconds);
@@ -84,10 +81,10 @@ final class CapacityCommand extends ArchiveBenchmark {
                 .put("localBytes", nodes.localBytes());
     }
 
-    private void verify(ArchiveNodes nodes, Fleet fleet, ResultLine line) throws Exception {
+    private void verify(Fleet fleet, ResultLine line) throws Exception {
         NodeMetrics before = nodes.metrics();
-        UsageWindow window = UsageWindow.start(nodes.cluster().pids());
-        line.put("verifySeconds", nodes.steps().run("verifying every partition", partitions, fleet::verify));
+        UsageWindow window = UsageWindow.start(nodes.cluster.pids());
+        line.put("verifySeconds", nodes.steps.run("verifying every partition", partitions, fleet::verify));
         NodeMetrics after = nodes.metrics();
         line.put("verifyCpuSeconds", window.stop().brokerCpuSeconds())
                 .put("verifyGets", after.gets() - before.gets())

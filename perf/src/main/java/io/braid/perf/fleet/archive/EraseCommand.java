@@ -67,7 +67,6 @@ final class EraseCommand extends ArchiveBenchmark {
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private ArchiveNodes nodes;
     private Fleet live;
 
     @Override
@@ -81,28 +80,25 @@ final class EraseCommand extends ArchiveBenchmark {
                 .put("rate", rate)
                 .put("local", local)
                 .put("deadlineSeconds", deadlineSeconds);
-        onNodes(1, created -> {
-            nodes = created;
-            nodes.start(
-                    1, !local, Map.of("log.remote.storage.enable", "true", "remote.storage.delete.grace.ms", "1000"));
-            live = nodes.fleet("live", PARTITIONS, RECORD_BYTES, Map.of());
-            String topic = nodes.fleet("orders", PARTITIONS, RECORD_BYTES, Map.of())
-                    .topics()
-                    .topic(0);
-            nodes.steps().run("writing the customers' records", 0, () -> fill(topic));
-            if (!local) {
-                nodes.braid("storage", "upload");
-                nodes.awaitUploads();
-            }
-            nodes.awaitQuiet();
-            p99MsDuring("warming up", 5 * rate, () -> TimeUnit.SECONDS.sleep(seconds));
-            for (int round = 1; round < rounds; round++) {
-                ResultLine earlier = new ResultLine("archive-erase").put("round", round);
-                compare(topic, keyPrefix(round), earlier);
-                print(earlier);
-            }
-            compare(topic, keyPrefix(rounds), line.put("round", rounds));
-        });
+        createNodes(1);
+        nodes.start(1, !local, Map.of("log.remote.storage.enable", "true", "remote.storage.delete.grace.ms", "1000"));
+        live = nodes.fleet("live", PARTITIONS, RECORD_BYTES, Map.of());
+        String topic = nodes.fleet("orders", PARTITIONS, RECORD_BYTES, Map.of())
+                .topics()
+                .topic(0);
+        nodes.steps.run("writing the customers' records", () -> fill(topic));
+        if (!local) {
+            nodes.braid("storage", "upload");
+            nodes.awaitUploads();
+        }
+        nodes.awaitQuiet();
+        p99MsDuring("warming up", 5 * rate, () -> TimeUnit.SECONDS.sleep(seconds));
+        for (int round = 1; round < rounds; round++) {
+            ResultLine earlier = new ResultLine("archive-erase").put("round", round);
+            compare(topic, keyPrefix(round), earlier);
+            print(earlier);
+        }
+        compare(topic, keyPrefix(rounds), line.put("round", rounds));
     }
 
     private static String keyPrefix(long round) {
@@ -120,7 +116,7 @@ final class EraseCommand extends ArchiveBenchmark {
                 var unused = producer.send(
                         new ProducerRecord<>(topic, key.getBytes(StandardCharsets.UTF_8), value),
                         (stored, error) -> failure.compareAndSet(null, error));
-                nodes.steps().progress().set(i);
+                nodes.steps.progress().set(i);
             }
         }
         if (failure.get() != null) {
@@ -150,7 +146,7 @@ final class EraseCommand extends ArchiveBenchmark {
                 .put("aloneP99Ms", aloneP99Ms)
                 .put("p99Ms", p99Ms)
                 .put("p99OfAlone", p99Ms / aloneP99Ms);
-        nodes.steps().run("searching for the keys", 0, () -> {
+        nodes.steps.run("searching for the keys", () -> {
             long left = filesWithKeys(prefix);
             if (left > 0) {
                 throw new IOException(left + " files have erased keys, although the receipt is complete");
@@ -166,7 +162,7 @@ final class EraseCommand extends ArchiveBenchmark {
 
     /** Uses HTTP, because the start of a command's JVM would delay the producer. */
     private void erase(String topic, String prefix) throws IOException, InterruptedException {
-        String erasures = "http://" + nodes.cluster().admin(1) + "/v1/erasures";
+        String erasures = "http://" + nodes.cluster.admin(1) + "/v1/erasures";
         String body = IntStream.range(0, keys)
                 .mapToObj(key -> '"' + prefix + key + '"')
                 .collect(Collectors.joining(
@@ -198,11 +194,7 @@ final class EraseCommand extends ArchiveBenchmark {
     /** Counts the segments and objects with erased keys, independently of the broker. Neither is compressed. */
     private long filesWithKeys(String prefix) throws IOException {
         Process grep = new ProcessBuilder(
-                        "grep",
-                        "-rlsF",
-                        prefix,
-                        nodes.cluster().data(1).toString(),
-                        nodes.store().toString())
+                        "grep", "-rlsF", prefix, nodes.cluster.data(1).toString(), nodes.store.toString())
                 .start();
         try (BufferedReader files = grep.inputReader(StandardCharsets.UTF_8)) {
             return files.lines().count();

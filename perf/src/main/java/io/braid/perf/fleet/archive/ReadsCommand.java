@@ -52,7 +52,6 @@ final class ReadsCommand extends ArchiveBenchmark {
     /** One read, with the producer's p99 latency during and before it. */
     private record Round(double mbPerS, double cpuSecondsPerGb, double p99Ms, double aloneP99Ms, double timerP99Ms) {}
 
-    private ArchiveNodes nodes;
     private Fleet busy;
     private Fleet cold;
     private Fleet live;
@@ -62,19 +61,17 @@ final class ReadsCommand extends ArchiveBenchmark {
 
         requireSpace(3 * gb * GB);
         line.put("delayMs", delayMs).put("rate", rate);
-        onNodes(1, created -> {
-            nodes = created;
-            fill();
-            // The restart restores the default upload interval. The cache is too small to serve a repeated read.
-            long cacheBytes = Math.max(1 << 20, Math.min(1 << 30, busy.bytes() / 2));
-            nodes.start(
-                    1,
-                    true,
-                    Map.of(DELAY, Integer.toString(delayMs), "remote.storage.cache.bytes", Long.toString(cacheBytes)));
-            line.put("bytes", busy.bytes()).put("cacheBytes", cacheBytes);
-            compare(line);
-            readFirstRecords(line);
-        });
+        createNodes(1);
+        fill();
+        // The restart restores the default upload interval. The cache is too small to serve a repeated read.
+        long cacheBytes = Math.max(1 << 20, Math.min(1 << 30, busy.bytes() / 2));
+        nodes.start(
+                1,
+                true,
+                Map.of(DELAY, Integer.toString(delayMs), "remote.storage.cache.bytes", Long.toString(cacheBytes)));
+        line.put("bytes", busy.bytes()).put("cacheBytes", cacheBytes);
+        compare(line);
+        readFirstRecords(line);
     }
 
     private void fill() throws StepFailed {
@@ -108,11 +105,10 @@ final class ReadsCommand extends ArchiveBenchmark {
     private LatencyRecorder produce(String step, int perSecond, int duration) throws StepFailed {
         LatencyRecorder latencies = new LatencyRecorder();
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(duration);
-        nodes.steps()
-                .run(
-                        step,
-                        (long) perSecond * duration,
-                        () -> live.writeUntil(perSecond, () -> System.nanoTime() - endNs >= 0, latencies));
+        nodes.steps.run(
+                step,
+                (long) perSecond * duration,
+                () -> live.writeUntil(perSecond, () -> System.nanoTime() - endNs >= 0, latencies));
         return latencies;
     }
 
@@ -125,9 +121,9 @@ final class ReadsCommand extends ArchiveBenchmark {
             double aloneP99Ms = local
                     ? Double.NaN
                     : produce("producing alone", rate, seconds).percentileMs(99);
-            nodes.evict(local ? nodes.cluster().data(1) : nodes.store());
+            nodes.evict(local ? nodes.cluster.data(1) : nodes.store);
             LatencyRecorder latencies = new LatencyRecorder();
-            UsageWindow window = UsageWindow.start(nodes.cluster().pids());
+            UsageWindow window = UsageWindow.start(nodes.cluster.pids());
             try (TimerDelays timer = new TimerDelays()) {
                 double mbPerS = busy.bytes() / MB / readWhileProducing("measuring " + source + " reads", latencies);
                 double cpu = window.stop().brokerCpuSeconds() * GB / busy.bytes();
@@ -157,7 +153,7 @@ final class ReadsCommand extends ArchiveBenchmark {
     private void readFirstRecords(ResultLine line) throws StepFailed {
         List<Long> gets = new ArrayList<>();
         LatencyRecorder latencies = new LatencyRecorder();
-        nodes.steps().run("reading cold partitions", PROBES, () -> {
+        nodes.steps.run("reading cold partitions", PROBES, () -> {
             for (int partition :
                     new SplittableRandom(1).ints(PROBES, 0, partitions).toArray()) {
                 long before = nodes.metrics().gets();
@@ -170,7 +166,7 @@ final class ReadsCommand extends ArchiveBenchmark {
                     gets.add(requests);
                     latencies.record(tookNs);
                 }
-                nodes.steps().progress().incrementAndGet();
+                nodes.steps.progress().incrementAndGet();
             }
         });
         line.put("firstRecordGets", gets).put("firstRecordP50Ms", latencies.percentileMs(50));

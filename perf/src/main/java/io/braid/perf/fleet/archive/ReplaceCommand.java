@@ -41,30 +41,29 @@ final class ReplaceCommand extends ArchiveBenchmark {
     void measure(ResultLine line) throws Exception {
 
         requireSpace(2.5 * (gb + tailGb) * GB);
-        onNodes(2, nodes -> {
-            nodes.start(1, false, Map.of());
-            nodes.start(REPLACED, false, Map.of());
-            Fleet fleet = nodes.fleet("events", partitions, LARGE_BATCH_BYTES, Map.of());
-            remove(nodes);
-            fleet.fill(gb * GB);
-            line.put("partitions", partitions).put("bytes", fleet.bytes()).put("delayMs", delayMs);
-            double localSeconds = replace(nodes, false, line);
-            remove(nodes);
-            archive(nodes, fleet);
-            line.put("tailBytes", nodes.metrics().pendingBytes());
-            line.put("timeOfLocal", replace(nodes, true, line) / localSeconds);
-            verify(nodes, fleet);
+        createNodes(2);
+        nodes.start(1, false, Map.of());
+        nodes.start(REPLACED, false, Map.of());
+        Fleet fleet = nodes.fleet("events", partitions, LARGE_BATCH_BYTES, Map.of());
+        remove();
+        fleet.fill(gb * GB);
+        line.put("partitions", partitions).put("bytes", fleet.bytes()).put("delayMs", delayMs);
+        double localSeconds = replace(false, line);
+        remove();
+        archive(fleet);
+        line.put("tailBytes", nodes.metrics().pendingBytes());
+        line.put("timeOfLocal", replace(true, line) / localSeconds);
+        verify(fleet);
+    }
+
+    private void remove() throws StepFailed {
+        nodes.steps.run("stopping node " + REPLACED + " and deleting its data", () -> {
+            nodes.cluster.stop(REPLACED);
+            Directories.remove(nodes.cluster.data(REPLACED));
         });
     }
 
-    private static void remove(ArchiveNodes nodes) throws StepFailed {
-        nodes.steps().run("stopping node " + REPLACED + " and deleting its data", 0, () -> {
-            nodes.cluster().stop(REPLACED);
-            Directories.remove(nodes.cluster().data(REPLACED));
-        });
-    }
-
-    private void archive(ArchiveNodes nodes, Fleet fleet) throws Exception {
+    private void archive(Fleet fleet) throws Exception {
         nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "1000"));
         nodes.configure(fleet, ARCHIVE_ONLY);
         nodes.awaitUploads();
@@ -75,16 +74,16 @@ final class ReplaceCommand extends ArchiveBenchmark {
     }
 
     /** Returns the seconds from the start of the empty node's process until all shards are in sync. */
-    private double replace(ArchiveNodes nodes, boolean withStore, ResultLine line) throws Exception {
-        nodes.evict(nodes.cluster().data(1));
-        nodes.evict(nodes.store());
+    private double replace(boolean withStore, ResultLine line) throws Exception {
+        nodes.evict(nodes.cluster.data(1));
+        nodes.evict(nodes.store);
         line.put("shards", nodes.metrics().underReplicatedShards());
-        Path data = nodes.cluster().data(REPLACED);
+        Path data = nodes.cluster.data(REPLACED);
         double startSeconds = nodes.start(REPLACED, withStore, Map.of(DELAY, Integer.toString(delayMs)));
         double seconds = startSeconds
-                + nodes.steps().run("copying bytes", nodes.localBytes(), () -> {
+                + nodes.steps.run("copying bytes", nodes.localBytes(), () -> {
                     while (nodes.metrics().underReplicatedShards() > 0) {
-                        nodes.steps().progress().set(LiveDirectory.bytes(data));
+                        nodes.steps.progress().set(LiveDirectory.bytes(data));
                         Thread.sleep(ArchiveNodes.POLL_MS);
                     }
                 });
@@ -97,8 +96,8 @@ final class ReplaceCommand extends ArchiveBenchmark {
     }
 
     /** Returns the new broker's shards to it, and reads the oldest records of some partitions. */
-    private void verify(ArchiveNodes nodes, Fleet fleet) throws StepFailed {
-        nodes.steps().run("reading from the new broker", () -> {
+    private void verify(Fleet fleet) throws StepFailed {
+        nodes.steps.run("reading from the new broker", () -> {
             try (Admin admin = nodes.brokers().admin()) {
                 admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
             }

@@ -27,20 +27,19 @@ final class RestoreTopicCommand extends ArchiveBenchmark {
     void measure(ResultLine line) throws Exception {
         double bytes = (double) topics * records * RECORD_BYTES;
         requireSpace(3 * bytes);
-        onNodes(1, nodes -> {
-            nodes.start(1, true, Map.of());
-            Fleet fleet = nodes.fleet(new LoadTopics("device", topics, 1, 1), RECORD_BYTES, Map.of());
-            for (int round = 0; round < records; round++) {
-                fleet.fill(bytes / records);
-                nodes.braid("storage", "upload"); // spreads each topic over objects, which the archive may merge
-            }
-            nodes.awaitUploads();
-            nodes.braid("backup", "create");
-            restore(nodes, fleet, line);
-        });
+        createNodes(1);
+        nodes.start(1, true, Map.of());
+        Fleet fleet = nodes.fleet(new LoadTopics("device", topics, 1, 1), RECORD_BYTES, Map.of());
+        for (int round = 0; round < records; round++) {
+            fleet.fill(bytes / records);
+            nodes.braid("storage", "upload"); // spreads each topic over objects, which the archive may merge
+        }
+        nodes.awaitUploads();
+        nodes.braid("backup", "create");
+        restore(fleet, line);
     }
 
-    private void restore(ArchiveNodes nodes, Fleet fleet, ResultLine line) throws Exception {
+    private void restore(Fleet fleet, ResultLine line) throws Exception {
         String topic = fleet.topics().topic(topics / 2);
         List<String> original = nodes.braid("consume", topic, "--from-beginning", "--exit-at-end", "--json")
                 .lines()

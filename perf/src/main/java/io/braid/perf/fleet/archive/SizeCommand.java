@@ -35,22 +35,21 @@ final class SizeCommand extends ArchiveBenchmark {
 
     @Override
     void measure(ResultLine line) throws Exception {
-        onNodes(1, nodes -> {
-            nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "10000", "remote.storage.compression", "zstd"));
-            Fleet fleet = nodes.fleet("devices", partitions, RecordPattern.MIN_VALUE_BYTES, Map.of());
-            nodes.steps().run("writing records", (long) partitions * records, () -> {
-                for (int sequence = 0; sequence < records; sequence++) {
-                    writeRound(fleet, sequence);
-                }
-            });
-            nodes.awaitUploads();
-            long storedBytes = nodes.metrics().storedBytes();
-            line.put("partitions", partitions)
-                    .put("records", fleet.records())
-                    .put("producedBytes", producedBytes)
-                    .put("storedBytes", storedBytes)
-                    .put("sizeOfProduced", (double) storedBytes / producedBytes);
+        createNodes(1);
+        nodes.start(1, true, Map.of(UPLOAD_INTERVAL, "10000", "remote.storage.compression", "zstd"));
+        Fleet fleet = nodes.fleet("devices", partitions, RecordPattern.MIN_VALUE_BYTES, Map.of());
+        nodes.steps.run("writing records", (long) partitions * records, () -> {
+            for (int sequence = 0; sequence < records; sequence++) {
+                writeRound(fleet, sequence);
+            }
         });
+        nodes.awaitUploads();
+        long storedBytes = nodes.metrics().storedBytes();
+        line.put("partitions", partitions)
+                .put("records", fleet.records())
+                .put("producedBytes", producedBytes)
+                .put("storedBytes", storedBytes)
+                .put("sizeOfProduced", (double) storedBytes / producedBytes);
     }
 
     private void writeRound(Fleet fleet, int sequence) throws InterruptedException {

@@ -1,7 +1,7 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
-import io.braid.perf.measure.Backlog;
+import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ProducerSettings;
@@ -50,10 +50,11 @@ final class UploadCommand extends ArchiveBenchmark {
         List<Cost> large = new ArrayList<>();
         List<Cost> small = new ArrayList<>();
         for (boolean withStore : List.of(false, true)) {
-            onNodes(1, nodes -> {
+            scoped(() -> {
+                createNodes(1);
                 nodes.start(1, withStore, Map.of(UPLOAD_INTERVAL, "5000"));
-                large.add(cpuSecondsPerGb(nodes, withStore, largeBatches(nodes), gb * GB));
-                small.add(cpuSecondsPerGb(nodes, withStore, smallBatches(nodes), smallGb * GB));
+                large.add(cpuSecondsPerGb(withStore, largeBatches(), gb * GB));
+                small.add(cpuSecondsPerGb(withStore, smallBatches(), smallGb * GB));
             });
         }
         put(line.put("gb", gb), "large", large.get(0), large.get(1));
@@ -69,17 +70,17 @@ final class UploadCommand extends ArchiveBenchmark {
                 .put(batches + "ArchiveJitSecondsPerGb", archive.jit());
     }
 
-    private Writes largeBatches(ArchiveNodes nodes) throws StepFailed {
+    private Writes largeBatches() throws StepFailed {
         LoadTopics topics = nodes.fleet("large", LARGE_PARTITIONS, LARGE_RECORD_BYTES, Map.of())
                 .topics();
         return bytes -> {
             long records = (long) Math.ceil(bytes / LARGE_RECORD_BYTES);
-            Backlog.fill(ProducerSettings.of(nodes.brokers()), topics, LARGE_RECORD_BYTES, records, this::log);
+            Feed.fill(ProducerSettings.of(nodes.brokers()), topics, LARGE_RECORD_BYTES, records, this::log);
             return records * LARGE_RECORD_BYTES;
         };
     }
 
-    private Writes smallBatches(ArchiveNodes nodes) throws StepFailed {
+    private Writes smallBatches() throws StepFailed {
         Fleet fleet = nodes.fleet("small", partitions, SMALL_RECORD_BYTES, Map.of());
         return bytes -> {
             long before = fleet.bytes();
@@ -89,16 +90,15 @@ final class UploadCommand extends ArchiveBenchmark {
     }
 
     /** Warms up with half of the size. The measurement includes the background work that follows the writes. */
-    private Cost cpuSecondsPerGb(ArchiveNodes nodes, boolean withStore, Writes writes, double bytes)
-            throws StepFailed, IOException {
+    private Cost cpuSecondsPerGb(boolean withStore, Writes writes, double bytes) throws StepFailed, IOException {
         writes.run(bytes / 2);
-        settle(nodes, withStore);
-        List<Long> pids = nodes.cluster().pids();
+        settle(withStore);
+        List<Long> pids = nodes.cluster.pids();
         double uploadBefore = uploadSeconds(pids);
         double jitBefore = ProcessStats.jitCpuSeconds(pids);
         UsageWindow window = UsageWindow.start(pids);
         long written = writes.run(bytes);
-        settle(nodes, withStore);
+        settle(withStore);
         double result = window.stop().brokerCpuSeconds() * GB / written;
         log(String.format(Locale.ROOT, "%.2f CPU seconds per GB", result));
         return new Cost(
@@ -112,7 +112,7 @@ final class UploadCommand extends ArchiveBenchmark {
                 + ProcessStats.threadCpuSeconds(pids, "braid-store");
     }
 
-    private static void settle(ArchiveNodes nodes, boolean withStore) throws StepFailed {
+    private void settle(boolean withStore) throws StepFailed {
         if (withStore) {
             nodes.awaitUploads();
         }

@@ -9,8 +9,8 @@ import java.util.Map;
 final class Anomalies {
     private static final int SHOWN = 10;
 
-    private final Map<Anomaly, Long> counts = new EnumMap<>(Anomaly.class);
-    private final Map<Anomaly, List<String>> examples = new EnumMap<>(Anomaly.class);
+    final Map<Anomaly, Long> counts = new EnumMap<>(Anomaly.class);
+    final Map<Anomaly, List<String>> examples = new EnumMap<>(Anomaly.class);
 
     void add(Anomaly anomaly, String example) {
         counts.merge(anomaly, 1L, Long::sum);
@@ -18,13 +18,5 @@ final class Anomalies {
         if (shown.size() < SHOWN) {
             shown.add(example);
         }
-    }
-
-    Map<Anomaly, Long> counts() {
-        return counts;
-    }
-
-    Map<Anomaly, List<String>> examples() {
-        return examples;
     }
 }

@@ -183,8 +183,8 @@ public final class Checker implements Consumer<Op> {
                 errors,
                 calmErrors,
                 mixCounts,
-                anomalies.counts(),
-                anomalies.examples());
+                anomalies.counts,
+                anomalies.examples);
     }
 
     private void seen(int partition, long offset, long value, Op by) {

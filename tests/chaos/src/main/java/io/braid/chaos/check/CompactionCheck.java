@@ -39,7 +39,7 @@ final class CompactionCheck implements MixCheck {
 
     /** Returns the last record of each key, for each final read of the topic. */
     private static List<Map<String, MixWrite>> tables(MixHistory history, String topic) {
-        return history.finalReads().stream()
+        return history.finalReads.stream()
                 .filter(reading -> reading.source().equals(topic))
                 .map(reading -> {
                     Map<String, MixWrite> table = new HashMap<>();

@@ -19,7 +19,7 @@ final class ConditionCheck implements MixCheck {
                 continue;
             }
             boolean misplaced = (write.offset() >= 0 && write.offset() != write.ifEnd())
-                    || history.sightings().getOrDefault(write.value(), Map.of()).keySet().stream()
+                    || history.sightings.getOrDefault(write.value(), Map.of()).keySet().stream()
                             .anyMatch(sighting -> !sighting.origin().endsWith("@" + write.ifEnd()));
             if (misplaced) {
                 anomalies.add(Anomaly.IGNORED_CONDITION, write + " required offset " + write.ifEnd());

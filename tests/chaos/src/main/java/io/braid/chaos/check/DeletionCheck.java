@@ -11,8 +11,7 @@ final class DeletionCheck implements MixCheck {
             history.deletion(write)
                     .filter(deletion -> deletion.outcome() == Outcome.OK)
                     .filter(deletion -> write.outcome() == Outcome.OK && write.endMs() <= deletion.number("s"))
-                    .filter(deletion -> history.finalReads().stream()
-                            .anyMatch(reading -> reading.values().containsKey(write.value())))
+                    .filter(deletion -> history.isInFinalRead(write))
                     .ifPresent(deletion -> anomalies.add(
                             Anomaly.DELETED_READ,
                             write + " is in the final reading, and its topic was deleted at " + deletion.atMs()

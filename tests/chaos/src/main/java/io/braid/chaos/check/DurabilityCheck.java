@@ -16,14 +16,14 @@ final class DurabilityCheck implements MixCheck {
     @Override
     public void check(MixHistory history, Anomalies anomalies) {
         Map<String, MixHistory.FinalRead> lastBySource = new TreeMap<>();
-        history.finalReads().forEach(reading -> lastBySource.put(reading.source(), reading));
+        history.finalReads.forEach(reading -> lastBySource.put(reading.source(), reading));
         lastBySource.values().forEach(reading -> check(history, reading, anomalies));
     }
 
     private static void check(MixHistory history, MixHistory.FinalRead reading, Anomalies anomalies) {
         Map<String, Progress> readers = progress(history, reading);
         for (MixWrite write : history.writes()) {
-            boolean seen = history.sightings().containsKey(write.value());
+            boolean seen = history.sightings.containsKey(write.value());
             if (!write.topic().startsWith(reading.prefix())
                     || reading.values().containsKey(write.value())
                     || !history.isCommitted(write)
@@ -42,7 +42,7 @@ final class DurabilityCheck implements MixCheck {
 
     private static Map<String, Progress> progress(MixHistory history, MixHistory.FinalRead reading) {
         Map<String, Progress> readers = new HashMap<>();
-        for (MixHistory.Read read : history.reads()) {
+        for (MixHistory.Read read : history.reads) {
             if (read.source().name().equals(reading.source())) {
                 Progress reader = readers.computeIfAbsent(read.process(), name -> new Progress(reading.partitions()));
                 for (long value : read.values()) {

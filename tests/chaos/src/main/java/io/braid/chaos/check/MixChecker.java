@@ -29,7 +29,7 @@ final class MixChecker {
     Map<String, Long> check(Anomalies anomalies) {
         history.complete();
         CHECKS.forEach(check -> check.check(history, anomalies));
-        Map<String, Long> counts = new TreeMap<>(history.counts());
+        Map<String, Long> counts = new TreeMap<>(history.counts);
         for (MixWrite write : history.writes()) {
             if (isRemoved(write) && (write.keptMs() >= 0 || !write.key().isEmpty())) {
                 counts.merge(write.key().isEmpty() ? "expired" : "compacted", 1L, Long::sum);
@@ -41,8 +41,7 @@ final class MixChecker {
     private boolean isRemoved(MixWrite write) {
         return write.outcome() == Outcome.OK
                 && history.isCommitted(write)
-                && !history.finalReads().isEmpty()
-                && history.finalReads().stream()
-                        .noneMatch(reading -> reading.values().containsKey(write.value()));
+                && !history.finalReads.isEmpty()
+                && !history.isInFinalRead(write);
     }
 }

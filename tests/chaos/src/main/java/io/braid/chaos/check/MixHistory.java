@@ -57,19 +57,20 @@ final class MixHistory {
     record FinalRead(String source, String prefix, int partitions, long atMs, Map<Long, Integer> values) {}
 
     private final Map<Long, MixWrite> writes = new TreeMap<>();
-    private final List<Read> reads = new ArrayList<>();
+    final List<Read> reads = new ArrayList<>();
     /** Per value, maps each sighting to the time at which it first occurred. */
-    private final Map<Long, Map<Sighting, Long>> sightings = new TreeMap<>();
+    final Map<Long, Map<Sighting, Long>> sightings = new TreeMap<>();
 
     private final Map<Long, Read> firstCommittedReads = new HashMap<>();
     private final Map<String, List<Op.Event>> others = new HashMap<>();
-    private final Map<String, Long> counts = new TreeMap<>();
+    /** The number of events by kind. */
+    final Map<String, Long> counts = new TreeMap<>();
 
     private final Map<String, Op.Event> transactions = new HashMap<>();
     private final Map<String, Op.Event> deletions = new HashMap<>();
     private final Set<String> visibleTransactions = new LinkedHashSet<>();
     private final Map<Long, Long> supersededMs = new HashMap<>();
-    private final List<FinalRead> finalReads = new ArrayList<>();
+    final List<FinalRead> finalReads = new ArrayList<>();
 
     void add(Op.Event event) {
         counts.merge(event.kind(), 1L, Long::sum);
@@ -147,11 +148,6 @@ final class MixHistory {
         return others.getOrDefault(kind, List.of());
     }
 
-    /** The number of events by kind. */
-    Map<String, Long> counts() {
-        return counts;
-    }
-
     /** All writes by ascending value, which is the order in which each process sent them. */
     Collection<MixWrite> writes() {
         return writes.values();
@@ -161,24 +157,22 @@ final class MixHistory {
         return Optional.ofNullable(writes.get(value));
     }
 
-    List<Read> reads() {
-        return reads;
-    }
-
-    Map<Long, Map<Sighting, Long>> sightings() {
-        return sightings;
-    }
-
     Optional<Read> firstCommittedRead(MixWrite write) {
         return Optional.ofNullable(firstCommittedReads.get(write.value()));
     }
 
-    List<FinalRead> finalReads() {
-        return finalReads;
+    /** Whether a final read returned the record. */
+    boolean isInFinalRead(MixWrite write) {
+        return finalReads.stream().anyMatch(reading -> reading.values().containsKey(write.value()));
+    }
+
+    /** Whether the producer requested the commit of the write's transaction only after this time. */
+    boolean isOpenAt(MixWrite write, long atMs) {
+        return transaction(write).filter(end -> atMs < end.number("s")).isPresent();
     }
 
     /** The event that ended the write's transaction. */
-    Optional<Op.Event> transaction(MixWrite write) {
+    private Optional<Op.Event> transaction(MixWrite write) {
         return Optional.ofNullable(transactions.get(write.transaction()));
     }
 

@@ -1,7 +1,9 @@
 package io.braid.chaos.check;
 
+import io.braid.perf.measure.Sample;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -33,11 +35,9 @@ public final class MovePauses {
 
     /** Returns a quantile of the pauses, or 0 without moves. */
     public synchronized long pauseMs(double quantile) {
-        return quantile(
-                moves.stream()
-                        .mapToLong(
-                                move -> gaps(move.fromMs(), move.toMs()).max().orElse(0)),
-                quantile);
+        ToLongFunction<Move> pause =
+                move -> gaps(move.fromMs(), move.toMs()).max().orElse(0);
+        return quantile(moves.stream().mapToLong(pause), quantile);
     }
 
     /** Returns the median of all gaps. */
@@ -52,7 +52,7 @@ public final class MovePauses {
     }
 
     private static long quantile(LongStream values, double quantile) {
-        long[] sorted = values.sorted().toArray();
-        return sorted.length == 0 ? 0 : sorted[(int) Math.ceil(quantile * sorted.length) - 1];
+        double[] sorted = values.sorted().asDoubleStream().toArray();
+        return sorted.length == 0 ? 0 : (long) Sample.percentile(sorted, 100 * quantile);
     }
 }

@@ -13,7 +13,7 @@ final class PollCheck implements MixCheck {
     @Override
     public void check(MixHistory history, Anomalies anomalies) {
         Map<MixHistory.Source, SortedMap<Long, Long>> logs = logs(history, anomalies);
-        for (MixHistory.Read read : history.reads()) {
+        for (MixHistory.Read read : history.reads) {
             if (!ascends(read)) {
                 anomalies.add(
                         Anomaly.NONMONOTONIC_POLL, describe(read) + " and got " + Arrays.toString(read.offsets()));
@@ -32,7 +32,7 @@ final class PollCheck implements MixCheck {
     /** Combines the sightings of all readers into the value at each offset. */
     private static Map<MixHistory.Source, SortedMap<Long, Long>> logs(MixHistory history, Anomalies anomalies) {
         Map<MixHistory.Source, SortedMap<Long, Long>> logs = new HashMap<>();
-        history.sightings().forEach((value, sightings) -> sightings.keySet().forEach(sighting -> {
+        history.sightings.forEach((value, sightings) -> sightings.keySet().forEach(sighting -> {
             Long other = logs.computeIfAbsent(sighting.source(), source -> new TreeMap<>())
                     .putIfAbsent(sighting.offset(), value);
             if (other != null && !other.equals(value)) {

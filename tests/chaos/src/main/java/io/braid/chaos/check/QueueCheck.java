@@ -44,9 +44,7 @@ final class QueueCheck implements MixCheck {
             anomalies.add(Anomaly.FABRICATED, received + ", which was never sent");
         } else if (history.isAborted(write)) {
             anomalies.add(Anomaly.ABORTED_READ, received + ", and its transaction was aborted");
-        } else if (history.transaction(write)
-                .filter(end -> delivery.atMs() < end.number("s"))
-                .isPresent()) {
+        } else if (history.isOpenAt(write, delivery.atMs())) {
             anomalies.add(Anomaly.UNCOMMITTED_READ, received + ", before the producer requested the commit");
         } else if (delivery.atMs() < write.dueMs()) {
             anomalies.add(Anomaly.EARLY_DELIVERY, received + ", but it was delayed beyond " + write.dueMs() + " ms");

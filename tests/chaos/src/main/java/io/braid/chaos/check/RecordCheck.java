@@ -4,6 +4,7 @@ import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Checks each record that a reader returned: a client sent it to that partition, it is stored only once, and the
@@ -13,14 +14,15 @@ final class RecordCheck implements MixCheck {
 
     @Override
     public void check(MixHistory history, Anomalies anomalies) {
-        history.sightings().forEach((value, sightings) -> history.write(value)
-                .ifPresentOrElse(
-                        write -> {
-                            checkOrigin(history, write, sightings, anomalies);
-                            checkIsolation(history, write, anomalies);
-                        },
-                        () -> anomalies.add(
-                                Anomaly.FABRICATED, "value " + Value.text(value) + " was read and never sent")));
+        history.sightings.forEach((value, sightings) -> {
+            Optional<MixWrite> write = history.write(value);
+            if (write.isEmpty()) {
+                anomalies.add(Anomaly.FABRICATED, "value " + Value.text(value) + " was read and never sent");
+            } else {
+                checkOrigin(history, write.get(), sightings, anomalies);
+                checkIsolation(history, write.get(), anomalies);
+            }
+        });
     }
 
     private static void checkOrigin(
@@ -53,9 +55,7 @@ final class RecordCheck implements MixCheck {
                     + " ms with read_committed";
             if (history.isAborted(write)) {
                 anomalies.add(Anomaly.ABORTED_READ, seen + ", and the transaction was aborted");
-            } else if (history.transaction(write)
-                    .filter(end -> read.atMs() < end.number("s"))
-                    .isPresent()) {
+            } else if (history.isOpenAt(write, read.atMs())) {
                 anomalies.add(Anomaly.UNCOMMITTED_READ, seen + ", before the producer requested the commit");
             }
         });

@@ -10,7 +10,7 @@ final class SendOrderCheck implements MixCheck {
 
     @Override
     public void check(MixHistory history, Anomalies anomalies) {
-        history.finalReads().forEach(reading -> checkOrder(history, reading, anomalies));
+        history.finalReads.forEach(reading -> checkOrder(history, reading, anomalies));
         checkGaps(history, anomalies);
     }
 
@@ -48,8 +48,8 @@ final class SendOrderCheck implements MixCheck {
     }
 
     private static boolean isAbsent(MixHistory history, MixWrite write) {
-        return !history.sightings().containsKey(write.value())
-                && history.finalReads().stream()
+        return !history.sightings.containsKey(write.value())
+                && history.finalReads.stream()
                         .anyMatch(reading -> write.topic().startsWith(reading.prefix())
                                 && reading.atMs() < history.keptUntilMs(write));
     }

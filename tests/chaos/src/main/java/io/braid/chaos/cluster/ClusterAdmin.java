@@ -1,12 +1,12 @@
 package io.braid.chaos.cluster;
 
 import io.braid.chaos.load.Clients;
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.Wait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,13 +17,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListPartitionReassignmentsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.ListTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -47,11 +45,8 @@ public final class ClusterAdmin implements AutoCloseable {
     private final List<String> ignoredPrefixes = new ArrayList<>();
 
     public ClusterAdmin(Brokers brokers) {
-        Map<String, Object> settings = brokers.forKafka();
-        settings.put("client.id", "chaos-admin");
-        settings.put("request.timeout.ms", 5_000);
-        settings.put("default.api.timeout.ms", 10_000);
-        admin = Admin.create(settings);
+        admin = Admin.create(brokers.with(
+                Map.of("client.id", "chaos-admin", "request.timeout.ms", 5_000, "default.api.timeout.ms", 10_000)));
     }
 
     /**
@@ -91,13 +86,11 @@ public final class ClusterAdmin implements AutoCloseable {
 
     /** Returns the end offsets of the partitions, or an empty map if a request fails. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, IsolationLevel isolation) {
-        Map<TopicPartition, OffsetSpec> latest =
-                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        await(admin.listOffsets(latest, new ListOffsetsOptions(isolation)).all())
-                .orElse(Map.of())
-                .forEach((partition, end) -> ends.put(partition, end.offset()));
-        return ends;
+        try {
+            return AdminCalls.endOffsets(admin, partitions, isolation);
+        } catch (KafkaException e) {
+            return Map.of();
+        }
     }
 
     /** Returns a group's committed offsets, or empty if the request fails. */

@@ -104,7 +104,7 @@ public record Nemesis(LocalCluster cluster, ClusterAdmin admin, Optional<BraidFa
     }
 
     private Healing killAll(Step step) {
-        cluster.setup().ids().forEach(cluster::kill);
+        cluster.killAll();
         log.note(step, "kill -9 of all nodes");
         return () -> {
             log.note("starting all nodes");

@@ -1,5 +1,9 @@
 package io.braid.chaos.load;
 
+import io.braid.perf.measure.BraidLoadConsumer;
+import io.braid.perf.measure.BraidLoadProducer;
+import io.braid.perf.measure.KafkaLoadConsumer;
+import io.braid.perf.measure.KafkaLoadProducer;
 import io.braid.perf.measure.LoadConsumer;
 import io.braid.perf.measure.LoadProducer;
 import java.time.Duration;
@@ -26,23 +30,24 @@ enum ClientLibrary {
     /** Creates an idempotent producer with acks=all, unless a planted bug overrides these settings. */
     LoadProducer producer(Clients clients, String name) {
         return this == KAFKA
-                ? LoadProducer.of(clients.producer(name, WRITING))
-                : LoadProducer.of(clients.braidProducer(name, Duration.ofMillis(DELIVERY_MS))
+                ? new KafkaLoadProducer(clients.producer(name, WRITING))
+                : new BraidLoadProducer(clients.braidProducer(name, Duration.ofMillis(DELIVERY_MS))
                         .build());
     }
 
     /** Creates a consumer with manual assignment. */
     LoadConsumer reader(Clients clients, String name) {
         return this == KAFKA
-                ? LoadConsumer.of(clients.consumer(name, READING), true)
-                : LoadConsumer.of(clients.braidConsumer(name, this == SCANNING).build());
+                ? new KafkaLoadConsumer(clients.consumer(name, READING), true)
+                : new BraidLoadConsumer(
+                        clients.braidConsumer(name, this == SCANNING).build());
     }
 
     /** @param leaves whether the member leaves the group on close; otherwise its session expires */
     LoadConsumer member(Clients clients, String name, String group, String protocol, boolean leaves) {
         return this == KAFKA
-                ? LoadConsumer.of(clients.member(name, group, protocol, READING), leaves)
-                : LoadConsumer.of(clients.braidMember(name, this == SCANNING, group, protocol, leaves)
+                ? new KafkaLoadConsumer(clients.member(name, group, protocol, READING), leaves)
+                : new BraidLoadConsumer(clients.braidMember(name, this == SCANNING, group, protocol, leaves)
                         .build());
     }
 }

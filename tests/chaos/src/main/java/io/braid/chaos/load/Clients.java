@@ -63,8 +63,7 @@ public record Clients(Brokers brokers, HistoryFile history, Map<String, Object> 
 
     /** Returns the configuration of any kafka-clients client. */
     public Map<String, Object> settings(String name, Map<String, Object> more) {
-        Map<String, Object> settings = brokers.forKafka();
-        settings.put("client.id", name);
+        Map<String, Object> settings = brokers.with(Map.of("client.id", name));
         settings.put("request.timeout.ms", 8_000);
         settings.put("metadata.max.age.ms", 10_000);
         settings.put("reconnect.backoff.max.ms", 500);
@@ -115,5 +114,10 @@ public record Clients(Brokers brokers, HistoryFile history, Map<String, Object> 
         return IntStream.range(0, count)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
+    }
+
+    /** Returns all partitions of a topic or view, or none if the broker does not know it. */
+    public static List<TopicPartition> partitions(KafkaConsumer<?, ?> consumer, String topic) {
+        return partitions(topic, consumer.partitionsFor(topic).size());
     }
 }

@@ -9,14 +9,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** A group member that commits after each poll that returns records. */
-final class GroupReader extends TailReader {
+final class GroupReader extends TailReader implements ConsumerRebalanceListener {
 
     private final String topic;
-    private final String group;
+    final String group;
     private final Map<Integer, Long> progress;
     private final Set<Integer> mine = new HashSet<>();
     private final Map<Integer, Long> committed = new HashMap<>();
@@ -35,10 +37,6 @@ final class GroupReader extends TailReader {
         this.progress = progress;
     }
 
-    String group() {
-        return group;
-    }
-
     /**
      * Returns the progress of the entire group, because a member that takes over at the end has nothing left to read.
      */
@@ -50,7 +48,7 @@ final class GroupReader extends TailReader {
     @Override
     public void run() {
         try (consumer) {
-            consumer.subscribe(topic, new Assignments());
+            consumer.subscribe(topic, this);
             while (!stopping()) {
                 steps.poll(POLL);
                 commit();
@@ -59,21 +57,20 @@ final class GroupReader extends TailReader {
     }
 
     private void commit() {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (int partition : mine) {
             long next = steps.nextOffset(partition);
             progress.merge(partition, next, Math::max);
             if (next >= 0 && next != committed.getOrDefault(partition, -1L)) {
-                offsets.put(new TopicPartition(topic, partition), next);
+                offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(next));
             }
         }
         if (offsets.isEmpty()) {
             return;
         }
-        Outcome outcome;
+        Outcome outcome = Outcome.OK;
         try {
             consumer.commit(offsets);
-            outcome = Outcome.OK;
         } catch (KafkaException e) {
             // Some of these errors mean that nothing was committed. Treating all as unknown only makes the check more
             // lenient.
@@ -81,31 +78,29 @@ final class GroupReader extends TailReader {
             outcome = Outcome.INFO;
         }
         long now = history.nowMs();
-        for (Map.Entry<TopicPartition, Long> each : offsets.entrySet()) {
+        for (Map.Entry<TopicPartition, OffsetAndMetadata> each : offsets.entrySet()) {
             int partition = each.getKey().partition();
-            history.add(new Op.Commit(now, name, group, partition, each.getValue(), outcome));
+            history.add(
+                    new Op.Commit(now, name, group, partition, each.getValue().offset(), outcome));
             if (outcome == Outcome.OK) {
-                committed.put(partition, each.getValue());
+                committed.put(partition, each.getValue().offset());
             }
         }
     }
 
     /** Called by the consumer within poll and close. */
-    private final class Assignments implements LoadConsumer.Assignments {
-
-        @Override
-        public void onAssigned(Collection<TopicPartition> partitions) {
-            for (TopicPartition partition : partitions) {
-                mine.add(partition.partition());
-                committed.remove(partition.partition());
-                steps.forget(partition.partition());
-                history.add(new Op.Assign(history.nowMs(), name, group, partition.partition(), -1));
-            }
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        for (TopicPartition partition : partitions) {
+            mine.add(partition.partition());
+            committed.remove(partition.partition());
+            steps.forget(partition.partition());
+            history.add(new Op.Assign(history.nowMs(), name, group, partition.partition(), -1));
         }
+    }
 
-        @Override
-        public void onRevoked(Collection<TopicPartition> partitions) {
-            partitions.forEach(partition -> mine.remove(partition.partition()));
-        }
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        partitions.forEach(partition -> mine.remove(partition.partition()));
     }
 }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -87,12 +87,12 @@ public final class Load implements AutoCloseable {
                 .filter(GroupReader.class::isInstance)
                 .map(GroupReader.class::cast)
                 .sorted(Comparator.comparing(member -> member.name))
-                .collect(Collectors.toList());
+                .toList();
         if (!members.isEmpty()) {
             GroupReader leaving = members.get(random.nextInt(members.size()));
             leaving.stop();
             tails.remove(leaving);
-            addMember(leaving.group().substring("group-".length()));
+            addMember(leaving.group.substring("group-".length()));
         }
         if (random.nextInt(3) == 0) {
             replace(writers.get(0), random.nextBoolean() ? Duration.ZERO : Duration.ofSeconds(60));
@@ -199,7 +199,7 @@ public final class Load implements AutoCloseable {
 
     private void awaitTails(Map<TopicPartition, Long> ends, long deadlineNs) {
         Map<String, TailReader> readers = new TreeMap<>(); // Each member reports the progress of its entire group.
-        tails.forEach(tail -> readers.put(tail instanceof GroupReader member ? member.group() : tail.name, tail));
+        tails.forEach(tail -> readers.put(tail instanceof GroupReader member ? member.group : tail.name, tail));
         readers.forEach((who, tail) -> ends.forEach((partition, end) -> {
             int number = partition.partition();
             Duration left = Duration.ofNanos(deadlineNs - System.nanoTime());
@@ -216,15 +216,15 @@ public final class Load implements AutoCloseable {
         try (LoadConsumer consumer = library.reader(clients, Op.FINAL_READER)) {
             ReaderSteps steps = new ReaderSteps(history, Op.FINAL_READER, consumer);
             steps.assignFromZero(partitions);
-            while (System.nanoTime() < deadlineNs && !ends.isEmpty()) {
-                steps.poll(Duration.ofMillis(500));
-                if (ends.entrySet().stream()
-                        .allMatch(e ->
-                                e.getValue() == 0 || steps.nextOffset(e.getKey().partition()) >= e.getValue())) {
+            Predicate<TopicPartition> finished =
+                    each -> ends.get(each) == 0 || steps.nextOffset(each.partition()) >= ends.get(each);
+            while (!ends.keySet().stream().allMatch(finished)) {
+                if (System.nanoTime() >= deadlineNs) {
+                    history.stuck(Op.FINAL_READER, "the final read timed out before the log end offsets");
                     return;
                 }
+                steps.poll(Duration.ofMillis(500));
             }
-            history.stuck(Op.FINAL_READER, "the final read timed out before the log end offsets");
         }
     }
 }

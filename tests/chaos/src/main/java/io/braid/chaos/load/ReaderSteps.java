@@ -94,22 +94,20 @@ final class ReaderSteps {
                         "partition " + partition + " offset " + record.offset() + " has a corrupt payload");
                 continue;
             }
-            if (!run.isEmpty() && record.offset() != first + run.size()) {
+            if (record.offset() != first + run.size()) {
                 write(partition, first, run);
-                run = new ArrayList<>();
-            }
-            if (run.isEmpty()) {
+                run.clear();
                 first = record.offset();
             }
             run.add(value.getAsLong());
         }
-        if (!run.isEmpty()) {
-            write(partition, first, run);
-        }
+        write(partition, first, run);
         next.put(partition, records.get(records.size() - 1).offset() + 1);
     }
 
     private void write(int partition, long first, List<Long> values) {
-        history.add(new Op.Poll(history.nowMs(), process, polls, partition, first, values));
+        if (!values.isEmpty()) {
+            history.add(new Op.Poll(history.nowMs(), process, polls, partition, first, values));
+        }
     }
 }

@@ -115,11 +115,9 @@ public final class TransactionalLoad implements AutoCloseable {
         try {
             Map<TopicPartition, OffsetAndMetadata> committed = reader.committed(reader.assignment());
             // A transaction marker also occupies an offset, which the group reads past but does not commit.
-            return reader.assignment().stream()
-                    .allMatch(partition -> lastRecord.getOrDefault(partition, -1L)
-                            < (committed.get(partition) == null
-                                    ? 0
-                                    : committed.get(partition).offset()));
+            return lastRecord.keySet().stream()
+                    .allMatch(each ->
+                            committed.get(each) != null && committed.get(each).offset() > lastRecord.get(each));
         } catch (KafkaException e) {
             return false;
         }

@@ -6,12 +6,12 @@ import io.braid.client.producer.AppendConflictException;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.Serializer;
+import io.braid.perf.measure.AdminCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.Uuid;
 
@@ -47,7 +47,7 @@ final class ConditionalAppends extends MixWorkload {
             while (!stopping()) {
                 String topic = MixTopics.PREFIX + name + "." + created++;
                 if (fill(rivals, topic, FIRST_ROUND_END) && delete(topic)) {
-                    MixTopics.create(admin, MixTopics.topic(topic, Optional.of(1)));
+                    MixTopics.create(admin, AdminCalls.topic(topic, 1));
                     fill(rivals, topic, SECOND_ROUND_END);
                 }
             }
@@ -95,22 +95,20 @@ final class ConditionalAppends extends MixWorkload {
                 });
     }
 
-    private boolean delete(String topic) throws InterruptedException {
+    private boolean delete(String topic) {
         long startMs = history.nowMs();
         Outcome outcome = Outcome.INFO;
         try {
-            Uuid id = admin.describeTopics(List.of(topic))
-                    .allTopicNames()
-                    .get()
-                    .get(topic)
-                    .topicId();
-            admin.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all().get();
+            var described =
+                    admin.describeTopics(List.of(topic)).topicNameValues().get(topic);
+            Uuid id = AdminCalls.get(described).topicId();
+            AdminCalls.get(
+                    admin.deleteTopics(TopicCollection.ofTopicIds(List.of(id))).all());
             outcome = Outcome.OK;
-        } catch (ExecutionException e) {
-            history.error(name, e.getCause());
+        } catch (KafkaException e) {
+            history.error(name, e);
         }
-        Map<String, Object> fields = Map.of("s", startMs, "topic", topic, "r", outcome.text());
-        history.event(name, "delete-topic", fields);
+        history.event(name, "delete-topic", Map.of("s", startMs, "topic", topic, "r", outcome.text()));
         return outcome == Outcome.OK;
     }
 

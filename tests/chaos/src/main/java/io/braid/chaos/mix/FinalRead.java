@@ -2,18 +2,17 @@ package io.braid.chaos.mix;
 
 import io.braid.chaos.history.Op;
 import io.braid.chaos.load.Clients;
+import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.KafkaLoadProducer;
+import io.braid.perf.measure.LoadProducer;
+import io.braid.perf.measure.SendFailures;
+import io.braid.perf.measure.Wait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -22,10 +21,6 @@ import org.apache.kafka.common.errors.TimeoutException;
 final class FinalRead {
     private static final String BARRIER = "mix-barrier";
     private static final Map<String, Object> COMMITTED = Map.of("isolation.level", "read_committed");
-
-    private interface Attempt {
-        void run() throws InterruptedException, ExecutionException;
-    }
 
     private final Clients clients;
     private final Admin admin;
@@ -41,32 +36,28 @@ final class FinalRead {
         this.deadlineMs = clients.history().nowMs() + timeout.toMillis();
     }
 
-    void run(List<MixWorkload> workloads) throws InterruptedException {
+    void run(List<MixWorkload> workloads) {
         try (KafkaConsumer<byte[], byte[]> offsets = clients.consumer(Op.FINAL_READER, Map.of())) {
             retry(() -> awaitMetadata(viewPartitions));
             retry(() -> read(offsets, MixTopics.ALL_VIEW, MixTopics.PREFIX));
             // Read twice: compaction can remove a tombstone during a pass, after the reader saw the older value.
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
             retry(() -> read(offsets, MixTopics.TABLE, MixTopics.TABLE));
-            for (MixWorkload workload : workloads) {
-                retry(workload::readFinalState);
-            }
+            workloads.forEach(workload -> retry(workload::readFinalState));
         } catch (KafkaException e) {
             clients.history().stuck(Op.FINAL_READER, "cannot read the feature mix: " + e);
         }
     }
 
     /** Writes to a new topic in every shard. A leader that accepts the write has applied all earlier topic deletions. */
-    private void awaitMetadata(int shards) throws InterruptedException, ExecutionException {
-        MixTopics.create(admin, MixTopics.topic(BARRIER, Optional.of(shards)));
-        try (KafkaProducer<byte[], byte[]> producer = clients.producer(BARRIER, Map.of())) {
-            List<Future<RecordMetadata>> writes = IntStream.range(0, shards)
-                    .mapToObj(partition -> producer.send(new ProducerRecord<>(BARRIER, partition, null, new byte[0])))
-                    .toList();
-            for (Future<RecordMetadata> write : writes) {
-                write.get();
-            }
+    private void awaitMetadata(int shards) {
+        MixTopics.create(admin, AdminCalls.topic(BARRIER, shards));
+        SendFailures failures = new SendFailures();
+        try (LoadProducer producer = new KafkaLoadProducer(clients.producer(BARRIER, Map.of()))) {
+            IntStream.range(0, shards).forEach(partition -> producer.send(BARRIER, partition, new byte[0], failures));
+            producer.flush();
         }
+        failures.throwIfAny("cannot write to " + BARRIER);
     }
 
     /** @param prefix the prefix of the topics whose records the source returns */
@@ -88,18 +79,14 @@ final class FinalRead {
         }
     }
 
-    private void retry(Attempt attempt) throws InterruptedException {
-        while (true) {
+    private void retry(Runnable attempt) {
+        Wait.retry(Duration.ofMillis(deadlineMs - clients.history().nowMs()), 500, () -> {
             try {
                 attempt.run();
-                return;
-            } catch (KafkaException | ExecutionException e) {
-                if (clients.history().nowMs() > deadlineMs) {
-                    throw new KafkaException(e);
-                }
+            } catch (KafkaException e) {
                 clients.history().error(Op.FINAL_READER, e);
-                Thread.sleep(500);
+                throw e;
             }
-        }
+        });
     }
 }

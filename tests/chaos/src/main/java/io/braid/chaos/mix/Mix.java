@@ -104,10 +104,9 @@ public final class Mix implements AutoCloseable {
      *
      * @param queueSettings overrides the settings of the share groups
      */
-    public void start(boolean transactions, Map<String, String> queueSettings) throws InterruptedException {
-        for (QueueGroup group : queues) {
-            group.create(queueSettings); // A leader that knows the topics then also knows these settings.
-        }
+    public void start(boolean transactions, Map<String, String> queueSettings) {
+        // A leader that knows the topics then also knows these settings.
+        queues.forEach(group -> group.create(queueSettings));
         MixTopics.create(direct.admin());
         viewPartitions = MixTopics.partitionCount(direct.admin(), MixTopics.ALL_VIEW);
         boolean delaysIgnored = "false".equals(queueSettings.get("share.delay.enable"));
@@ -121,7 +120,7 @@ public final class Mix implements AutoCloseable {
     }
 
     /** Waits for the workloads, then reads everything once more. Call it after all faults are healed. */
-    public void readAll(Duration timeout) throws InterruptedException {
+    public void readAll(Duration timeout) {
         stop();
         for (Workload workload : running) {
             if (!workload.join(timeout)) {

@@ -1,21 +1,15 @@
 package io.braid.chaos.mix;
 
 import io.braid.chaos.clock.NodeClocks;
-import java.util.ArrayList;
+import io.braid.perf.measure.AdminCalls;
+import io.braid.perf.measure.Wait;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicExistsException;
 
 /** The topics, views and rules (topic settings for a name prefix) that the workloads share. */
 final class MixTopics {
@@ -54,11 +48,11 @@ final class MixTopics {
     /** The minimum time for which an expiring record is readable. */
     static final long KEPT_MS = RETENTION_MS - CLOCK_ERROR_MS;
 
-    private static final int ATTEMPTS = 20;
+    private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
 
     private MixTopics() {}
 
-    static void create(Admin admin) throws InterruptedException {
+    static void create(Admin admin) {
         rule(admin, PREFIX, "auto.create.topics.enable", true);
         rule(admin, PREFIX, "empty.topic.retention.ms", EMPTY_RETENTION_MS);
         rule(admin, KEPT_LOG, "empty.topic.retention.ms", -1);
@@ -68,66 +62,45 @@ final class MixTopics {
         rule(admin, EXPIRING_LOG, "empty.topic.retention.ms", -1);
         rule(admin, JOBS, "empty.topic.retention.ms", -1);
         rule(admin, INPUT, "empty.topic.retention.ms", -1);
-        create(admin, topic(INPUT, Optional.of(INPUT_PARTITIONS)));
-        create(admin, topic(JOBS, Optional.of(JOBS_PARTITIONS)));
-        create(admin, topic(KEPT_LOG, Optional.of(KEPT_PARTITIONS)));
-        create(admin, topic(EXPIRING_LOG, Optional.of(16)));
-        create(admin, topic(ALL_VIEW, Optional.empty()).configs(Map.of("view.of", PREFIX)));
-        create(admin, topic(EXPIRING_VIEW, Optional.empty()).configs(Map.of("view.of", EXPIRING)));
+        create(admin, AdminCalls.topic(INPUT, INPUT_PARTITIONS));
+        create(admin, AdminCalls.topic(JOBS, JOBS_PARTITIONS));
+        create(admin, AdminCalls.topic(KEPT_LOG, KEPT_PARTITIONS));
+        create(admin, AdminCalls.topic(EXPIRING_LOG, 16));
+        create(admin, AdminCalls.view(ALL_VIEW, PREFIX));
+        create(admin, AdminCalls.view(EXPIRING_VIEW, EXPIRING));
         create(
                 admin,
-                topic(TABLE, Optional.of(TABLE_PARTITIONS))
+                AdminCalls.topic(TABLE, TABLE_PARTITIONS)
                         .configs(Map.of(
-                                "cleanup.policy", "compact",
-                                "segment.ms", "4000",
-                                "min.cleanable.dirty.ratio", "0.01",
-                                "delete.retention.ms", "2000")));
+                                "cleanup.policy",
+                                "compact",
+                                "segment.ms",
+                                "4000",
+                                "min.cleanable.dirty.ratio",
+                                "0.01",
+                                "delete.retention.ms",
+                                "2000")));
     }
 
-    /** A topic with the default replication factor. */
-    static NewTopic topic(String name, Optional<Integer> partitions) {
-        return new NewTopic(name, partitions, Optional.empty());
+    static void create(Admin admin, NewTopic topic) {
+        retry(() -> AdminCalls.createMissing(admin, List.of(topic)));
     }
 
-    static void create(Admin admin, NewTopic topic) throws InterruptedException {
-        retry(() -> admin.createTopics(List.of(topic)).all());
-    }
-
-    static int partitionCount(Admin admin, String topic) throws InterruptedException {
+    static int partitionCount(Admin admin, String topic) {
         AtomicInteger count = new AtomicInteger();
-        retry(() -> admin.describeTopics(List.of(topic)).allTopicNames().thenApply(found -> {
-            count.set(found.get(topic).partitions().size());
-            return null;
-        }));
+        retry(() -> count.set(AdminCalls.partitions(admin, topic).size()));
         return count.get();
     }
 
-    private static void rule(Admin admin, String prefix, String key, Object value) throws InterruptedException {
-        configure(admin, new ConfigResource(ConfigResource.Type.TOPIC, prefix + "*"), Map.of(key, value.toString()));
+    private static void rule(Admin admin, String prefix, String key, Object value) {
+        configure(admin, ConfigResource.Type.TOPIC, prefix + "*", Map.of(key, value.toString()));
     }
 
-    static void configure(Admin admin, ConfigResource resource, Map<String, String> settings)
-            throws InterruptedException {
-        List<AlterConfigOp> changes = new ArrayList<>();
-        settings.forEach(
-                (key, value) -> changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
-        retry(() -> admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+    static void configure(Admin admin, ConfigResource.Type type, String name, Map<String, String> settings) {
+        retry(() -> AdminCalls.configure(admin, type, List.of(name), settings));
     }
 
-    private static void retry(Supplier<KafkaFuture<Void>> request) throws InterruptedException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                request.get().get();
-                return;
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof TopicExistsException) {
-                    return; // An earlier attempt succeeded.
-                }
-                if (attempt == ATTEMPTS) {
-                    throw new KafkaException("cannot set up the feature mix: " + e.getCause(), e.getCause());
-                }
-                Thread.sleep(500);
-            }
-        }
+    private static void retry(Runnable request) {
+        Wait.retry(SETUP_TIMEOUT, 500, request);
     }
 }

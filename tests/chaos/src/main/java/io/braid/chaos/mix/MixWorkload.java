@@ -3,7 +3,6 @@ package io.braid.chaos.mix;
 import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Workload;
 import java.util.Random;
-import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -32,7 +31,7 @@ abstract class MixWorkload extends Workload {
     }
 
     /** Records the final state that only this workload knows about. Called after all faults, and again if it throws. */
-    void readFinalState() throws InterruptedException, ExecutionException {}
+    void readFinalState() {}
 
     /** A transactional producer reports some of its failures as an illegal state. */
     @Override

@@ -6,25 +6,25 @@ import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Value;
 import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.Payload;
+import io.braid.perf.measure.AdminCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.header.Header;
 
 /** A share group with key order, delays, backoff and dead letters, and the knowledge that its workers share. Thread-safe. */
 final class QueueGroup {
@@ -61,11 +61,9 @@ final class QueueGroup {
         return "dlq." + name;
     }
 
-    void create(Map<String, String> overrides) throws InterruptedException {
-        MixTopics.create(
-                admin,
-                MixTopics.topic(deadLetterTopic(), Optional.of(2))
-                        .configs(Map.of("errors.deadletterqueue.group.enable", "true")));
+    void create(Map<String, String> overrides) {
+        NewTopic deadLetters = AdminCalls.topic(deadLetterTopic(), 2);
+        MixTopics.create(admin, deadLetters.configs(Map.of("errors.deadletterqueue.group.enable", "true")));
         Map<String, String> settings = new HashMap<>(Map.of(
                 "share.auto.offset.reset", "earliest",
                 "share.isolation.level", "read_committed",
@@ -76,7 +74,7 @@ final class QueueGroup {
                 "errors.deadletterqueue.topic.name", deadLetterTopic(),
                 "errors.deadletterqueue.copy.record.enable", "true"));
         settings.putAll(overrides);
-        MixTopics.configure(admin, new ConfigResource(ConfigResource.Type.GROUP, name), settings);
+        MixTopics.configure(admin, ConfigResource.Type.GROUP, name, settings);
     }
 
     private static String orderOf(ConsumerRecord<byte[], byte[]> record) {
@@ -107,7 +105,7 @@ final class QueueGroup {
     }
 
     /** Polls until the group has finished all records, then records its dead letters. */
-    void finish(Runnable poll) throws InterruptedException, ExecutionException {
+    void finish(Runnable poll) {
         long deadlineMs = clients.history().nowMs() + FINAL_READ_MS;
         KafkaConsumer<byte[], byte[]> reader = clients.consumer(name, Map.of("auto.offset.reset", "earliest"));
         try {
@@ -115,14 +113,12 @@ final class QueueGroup {
             while (!unfinished.isEmpty()) {
                 checkDeadline(deadlineMs, unfinished);
                 poll.run();
-                Map<TopicPartition, SharePartitionOffsetInfo> starts = admin.listShareGroupOffsets(
-                                Map.of(name, new ListShareGroupOffsetsSpec()))
-                        .partitionsToOffsetInfo(name)
-                        .get();
-                unfinished
-                        .entrySet()
-                        .removeIf(end -> starts.get(end.getKey()) != null
-                                && starts.get(end.getKey()).startOffset() >= end.getValue());
+                var offsets = admin.listShareGroupOffsets(Map.of(name, new ListShareGroupOffsetsSpec()));
+                AdminCalls.get(offsets.partitionsToOffsetInfo(name)).forEach((partition, start) -> {
+                    if (start != null && start.startOffset() >= unfinished.getOrDefault(partition, 0L)) {
+                        unfinished.remove(partition);
+                    }
+                });
             }
             readDeadLetters(reader, deadlineMs);
             finished = true;
@@ -140,19 +136,16 @@ final class QueueGroup {
             checkDeadline(deadlineMs, unread);
             for (ConsumerRecord<byte[], byte[]> letter : reader.poll(Duration.ofMillis(100))) {
                 if (letter.value() != null) { // The dead letter of a deleted record has no copy.
-                    String message = new String(
-                            letter.headers().lastHeader("__dlq.errors.message").value(), UTF_8);
-                    valueOf(letter).ifPresent(value -> (message.contains("rejected") ? rejected : exhausted)
-                            .add(Value.text(value)));
+                    Header reason = letter.headers().lastHeader("__dlq.errors.message");
+                    List<String> values = new String(reason.value(), UTF_8).contains("rejected") ? rejected : exhausted;
+                    valueOf(letter).ifPresent(value -> values.add(Value.text(value)));
                 }
             }
             unread.entrySet().removeIf(end -> reader.position(end.getKey()) >= end.getValue());
         }
-        clients.history()
-                .event(
-                        name,
-                        "dead-letters",
-                        Map.of("group", name, "prefixes", prefixes, "rejected", rejected, "exhausted", exhausted));
+        Map<String, Object> fields =
+                Map.of("group", name, "prefixes", prefixes, "rejected", rejected, "exhausted", exhausted);
+        clients.history().event(name, "dead-letters", fields);
     }
 
     /** Returns a record's unique value, or reports that the record is corrupt. */
@@ -167,8 +160,7 @@ final class QueueGroup {
     /** Returns the end offsets of the partitions that have had records. */
     private static Map<TopicPartition, Long> ends(KafkaConsumer<byte[], byte[]> reader, List<String> names) {
         Map<TopicPartition, Long> ends = new HashMap<>(reader.endOffsets(names.stream()
-                .flatMap(topic -> reader.partitionsFor(topic).stream())
-                .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
+                .flatMap(topic -> Clients.partitions(reader, topic).stream())
                 .toList()));
         ends.values().removeIf(end -> end == 0);
         return ends;

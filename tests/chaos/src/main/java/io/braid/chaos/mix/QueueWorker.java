@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -73,7 +72,7 @@ final class QueueWorker extends MixWorkload {
     }
 
     @Override
-    public void readFinalState() throws InterruptedException, ExecutionException {
+    public void readFinalState() {
         if (group.isFinished()) {
             return;
         }

@@ -43,9 +43,7 @@ final class RecordingReader implements AutoCloseable {
 
     /** Assigns all partitions of the source and seeks to offset 0. */
     void assign(String source) {
-        List<TopicPartition> partitions = consumer.partitionsFor(source).stream()
-                .map(partition -> new TopicPartition(source, partition.partition()))
-                .toList();
+        List<TopicPartition> partitions = Clients.partitions(consumer, source);
         if (partitions.isEmpty()) {
             throw new UnknownTopicOrPartitionException("the broker does not know " + source + " yet");
         }

@@ -4,6 +4,7 @@ import io.braid.chaos.history.Outcome;
 import io.braid.chaos.history.Value;
 import io.braid.chaos.load.Clients;
 import io.braid.chaos.load.TransactionWriter;
+import io.braid.perf.measure.AdminCalls;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -153,9 +153,8 @@ final class Transactions extends MixWorkload {
     /** Requests two new topics without waiting. If the request fails, the producer creates them later. */
     private void createEmptyTopics() {
         List<String> names = List.of(nextTopic(), nextTopic());
-        admin.createTopics(names.stream()
-                .map(topic -> MixTopics.topic(topic, Optional.of(1)))
-                .toList());
+        admin.createTopics(
+                names.stream().map(topic -> AdminCalls.topic(topic, 1)).toList());
         names.forEach(topic -> emptyTopics.add(new EmptyTopic(topic, history.nowMs())));
     }
 

@@ -15,6 +15,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -39,10 +41,10 @@ class ReaderStepsTest {
         public void seek(TopicPartition partition, long offset) {}
 
         @Override
-        public void seekToBeginning(Collection<TopicPartition> partitions) {}
+        public void assignFromBeginning(Collection<TopicPartition> partitions) {}
 
         @Override
-        public void subscribe(String topic, Assignments assignments) {}
+        public void subscribe(String topic, ConsumerRebalanceListener listener) {}
 
         @Override
         public int poll(Duration timeout, RecordVisitor visitor) {
@@ -53,7 +55,7 @@ class ReaderStepsTest {
         }
 
         @Override
-        public void commit(Map<TopicPartition, Long> nextOffsets) {}
+        public void commit(Map<TopicPartition, OffsetAndMetadata> nextOffsets) {}
 
         @Override
         public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
