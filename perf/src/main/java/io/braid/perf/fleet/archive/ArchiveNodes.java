@@ -169,6 +169,17 @@ final class ArchiveNodes implements AutoCloseable {
         });
     }
 
+    /** Waits until node 1 sends no more requests to the store. */
+    void awaitNoRequests() throws StepFailed {
+        steps.run("waiting for requests to the store", () -> {
+            long requests = metrics().sum("braid_archive_requests_total");
+            while (steps.progress().getAndSet(requests) != requests) {
+                Thread.sleep(QUIET_MS);
+                requests = metrics().sum("braid_archive_requests_total");
+            }
+        });
+    }
+
     /** Evicts a directory's files from the page cache. */
     void evict(Path directory) throws StepFailed {
         steps.run("evicting files from the page cache", () -> PageCache.evict(directory));

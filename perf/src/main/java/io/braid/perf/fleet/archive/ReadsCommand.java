@@ -89,6 +89,8 @@ final class ReadsCommand extends ArchiveBenchmark {
 
     private void compare(ResultLine line) throws Exception {
         produce("warming up the producer", WARM_UP_RATE, 2 * seconds);
+        // After a restart, every shard lists its objects and downloads its catalog, which would count as local reads.
+        nodes.awaitNoRequests();
         List<Round> local = catchUp("local", true, line);
         long before = nodes.localBytes();
         nodes.configure(busy, ARCHIVE_ONLY);
