@@ -26,8 +26,10 @@ final class HelpWithDefaults extends Help {
                 || commandSpec().usageMessage().showDefaultValues()) {
             return option;
         }
+        // picocli formats the description again.
+        String escaped = text.replace("%", "%%").replaceFirst("\\.$", "");
         return option.toBuilder()
-                .description(text.replaceFirst("\\.$", "") + " (default: " + option.defaultValueString(true) + ").")
+                .description(escaped + " (default: " + option.defaultValueString(true) + ").")
                 .build();
     }
 }
