@@ -7,6 +7,7 @@ import io.braid.log.index.SegmentInfo;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.RunCopy;
 import io.braid.log.merge.RunTarget;
+import io.braid.log.remote.SegmentData;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SortedWriter;
@@ -118,7 +119,8 @@ final class ArchiveRun implements RunTarget {
         int run = earlier.isEmpty() ? ordinal : earlier.get(0).run();
         SegmentInfo info =
                 new SegmentInfo(ordinal, ordinal, writer.firstLsn(), writer.endLsn(), 0, nowMs, CatalogEntry.SHARED);
-        CatalogEntry entry = publisher.writer.upload(writer, info, run, CompactedSet.of(earlier), CatalogEntry.NEVER);
+        CatalogEntry entry = publisher.writer.upload(
+                writer, SegmentData.FILE, info, run, CompactedSet.of(earlier), CatalogEntry.NEVER);
         ordinal++;
         entries.add(entry);
         Segment segment = OpenArchive.segmentOf(publisher.writer.objects().open(entry.object()), entry.info());

@@ -5,7 +5,7 @@ import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.merge.ArchiveMerge;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.remote.RemoteSettings;
-import io.braid.log.segment.ArchivedSegments;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
 import java.io.IOException;
@@ -112,7 +112,7 @@ final class Uploads extends ArchiveJob {
             return from;
         }
         List<Segment> segments = log.segments();
-        int first = ArchivedSegments.firstWhere(segments, segment -> segment.endLsn() > from);
+        int first = BinarySearch.first(segments, segment -> segment.endLsn() > from);
         long bytes = 0;
         for (int i = first; i < segments.size() && segments.get(i).firstLsn() < lastCut; i++) {
             Segment segment = segments.get(i);

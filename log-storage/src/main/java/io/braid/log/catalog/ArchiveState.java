@@ -4,7 +4,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardObjects;
-import io.braid.log.segment.ArchivedSegments;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.segment.ArchivedSegments.Replaced;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
@@ -55,8 +55,8 @@ public record ArchiveState(Catalog catalog, long catalogLsn, long frontierLsn, L
         List<CatalogEntry> archived = catalog.inLogOrder();
         for (long boundary = lsn; ; ) {
             long at = boundary;
-            int i = ArchivedSegments.firstWhere(archived, entry -> entry.info().firstLsn() >= at);
-            int k = ArchivedSegments.firstWhere(own, segment -> segment.firstLsn() >= at);
+            int i = BinarySearch.first(archived, entry -> entry.info().firstLsn() >= at);
+            int k = BinarySearch.first(own, segment -> segment.firstLsn() >= at);
             boundary = Math.max(
                     i == 0 ? 0 : archived.get(i - 1).info().endLsn(),
                     k == 0 ? 0 : own.get(k - 1).endLsn());
@@ -88,8 +88,7 @@ public record ArchiveState(Catalog catalog, long catalogLsn, long frontierLsn, L
         List<CatalogEntry> archived = catalog.inLogOrder();
         Map<Integer, Replaced> joined = new TreeMap<>();
         for (Replaced range : ranges) {
-            joined.put(
-                    ArchivedSegments.firstWhere(archived, entry -> entry.info().firstLsn() >= range.endLsn()), range);
+            joined.put(BinarySearch.first(archived, entry -> entry.info().firstLsn() >= range.endLsn()), range);
         }
         return new ArchiveState(catalog, catalogLsn, lsn, List.copyOf(joined.values()));
     }

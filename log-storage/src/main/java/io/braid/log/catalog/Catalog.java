@@ -3,7 +3,7 @@ package io.braid.log.catalog;
 import io.braid.log.index.Ordinals;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
-import io.braid.log.segment.ArchivedSegments;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
@@ -68,7 +68,7 @@ public record Catalog(
 
     /** Returns the entries that are not compacted. */
     public List<CatalogEntry> inLogOrder() {
-        return entries.subList(0, ArchivedSegments.firstWhere(entries, CatalogEntry::isCompacted));
+        return entries.subList(0, BinarySearch.first(entries, CatalogEntry::isCompacted));
     }
 
     /** Returns the names of this catalog and of its segments. */

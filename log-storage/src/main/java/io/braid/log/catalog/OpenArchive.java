@@ -111,6 +111,11 @@ public final class OpenArchive {
                 state.replaced());
     }
 
+    /** Like {@link #belowFrontier}, as if the frontier had reached the end of the catalog. */
+    public ArchivedSegments belowEnd(List<Segment> own) {
+        return advancedTo(catalog().endLsn(), own).belowFrontier();
+    }
+
     public List<CompactedSet.Member> compacted() {
         return compacted;
     }

@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
@@ -87,18 +88,10 @@ final class FixedDirectory implements Directory {
 
     /** Returns the last row of a page whose key is at or below {@code key}, or -1. */
     private int floorInPage(RowCursor cursor, Section section, int page, PartitionKey key) throws IOException {
-        int low = page * section.rowsPerPage();
-        int first = low;
-        int high = (int) Math.min(section.rows(), (long) low + section.rowsPerPage());
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (compare(cursor, section, middle, key) <= 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low == first ? NONE : low - 1;
+        int first = page * section.rowsPerPage();
+        int end = (int) Math.min(section.rows(), (long) first + section.rowsPerPage());
+        int above = BinarySearch.first(first, end, row -> compare(cursor, section, row, key) > 0);
+        return above == first ? NONE : above - 1;
     }
 
     private int compare(RowCursor cursor, Section section, int row, PartitionKey key) throws IOException {

@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
 import java.io.IOException;
 import java.util.Optional;
@@ -49,20 +50,12 @@ public final class SegmentWalk {
         return other.topicIdMsb() == entry.topicIdMsb() && other.topicIdLsb() == entry.topicIdLsb();
     }
 
-    /** Moves to some partition of a topic, and returns false if the segment has none. */
+    /** Moves to the first partition of a topic, and returns false if the segment has none. */
     public boolean seekTopic(long idMsb, long idLsb) throws IOException {
-        int low = 0;
-        int high = index.partitions();
-        while (low < high) {
-            DirectoryEntry middle = moveTo((low + high) >>> 1).orElseThrow();
-            int order = PartitionKey.compare(middle.topicIdMsb(), middle.topicIdLsb(), 0, idMsb, idLsb, 0);
-            if (order == 0) {
-                return true;
-            }
-            low = order < 0 ? row + 1 : low;
-            high = order < 0 ? high : row;
-        }
-        return false;
+        PartitionKey first = new PartitionKey(idMsb, idLsb, 0);
+        int found = BinarySearch.first(
+                0, index.partitions(), at -> moveTo(at).orElseThrow().key().compareTo(first) >= 0);
+        return moveTo(found).isPresent() && entry.topicIdMsb() == idMsb && entry.topicIdLsb() == idLsb;
     }
 
     /** Returns batch {@code i} of the current partition. */

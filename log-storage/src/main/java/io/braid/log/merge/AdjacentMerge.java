@@ -22,7 +22,7 @@ import java.util.Optional;
 /**
  * Merges adjacent segments into one sorted segment file that can replace them. Used by one thread at a time; blocks.
  */
-final class AdjacentMerge implements MergeOutput, MergeSlices.Merge {
+final class AdjacentMerge implements MergeSlices.Merge {
     private final List<Segment> inputs;
     private final LogFiles files;
     private final LiveManifest manifest;
@@ -34,13 +34,10 @@ final class AdjacentMerge implements MergeOutput, MergeSlices.Merge {
 
     private int prepared;
     private long preparedBytes;
-    private AdjacentSegments batches;
     private SegmentMerge merge;
     private SortedWriter writer;
     private int number;
     private Path file;
-    private PartitionKey partition;
-    private int previousSegment;
     private Optional<SegmentInfo> made = Optional.empty();
 
     /**
@@ -99,8 +96,7 @@ final class AdjacentMerge implements MergeOutput, MergeSlices.Merge {
             return false;
         }
         if (merge == null) {
-            batches = new AdjacentSegments(sources.all());
-            merge = new SegmentMerge(batches, rule, this);
+            merge = new SegmentMerge(sources.all(), rule, this::add);
         }
         boolean done = merge.advance(limit - bytesRead());
         if (done && writer != null) {
@@ -125,15 +121,8 @@ final class AdjacentMerge implements MergeOutput, MergeSlices.Merge {
                 first.firstSegment(), last.lastSegment(), first.firstLsn(), last.endLsn(), 0, sealedMs, number);
     }
 
-    @Override
-    public void begin(PartitionKey key, int previous) {
-        partition = key;
-        previousSegment = previous;
-    }
-
     /** Adds a batch. The file is created lazily, because no batch may survive. */
-    @Override
-    public void add(SourceBatch batch) throws IOException {
+    private void add(SourceBatch batch, boolean first) throws IOException {
         if (writer == null) {
             List<ByteBuffer> controls = sources.controls();
             number = manifest.nextNumber();
@@ -141,17 +130,17 @@ final class AdjacentMerge implements MergeOutput, MergeSlices.Merge {
             writer = new SortedWriter(
                     file, inputs.get(0).ordinal(), logTag, controls, manifest.writesPacked(), manifest.step());
         }
-        if (partition != null) {
+        if (first) {
+            PartitionKey partition = batch.key();
             PartitionState state = partitions.find(partition.idMsb(), partition.idLsb(), partition.partition());
-            writer.begin(partition, previousSegment, state == null ? CopyState.NONE : state.copy());
-            partition = null;
+            writer.begin(partition, batch.previousSegment(), state == null ? CopyState.NONE : state.copy());
         }
         writer.add(batch.lsn(), batch.filtered());
     }
 
     @Override
     public long bytesRead() {
-        return preparedBytes + (batches == null ? 0 : batches.bytesRead());
+        return preparedBytes + (merge == null ? 0 : merge.bytesRead());
     }
 
     /** Returns whether an input has been deleted during the merge because all of its data became dead. */

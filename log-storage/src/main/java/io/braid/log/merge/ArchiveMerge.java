@@ -6,7 +6,6 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.PartitionKey;
-import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.retention.BatchSelector;
 import io.braid.log.retention.RetentionSelector;
@@ -25,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * Merges adjacent segments into one archived segment. The inputs are either the leader's own segments that follow the
  * archive, or archived segments. Used once, by one thread; blocks.
  */
-public final class ArchiveMerge implements MergeOutput {
+public final class ArchiveMerge {
     private static final long STEP_BYTES = 4 << 20;
 
     private final CompactionView view;
@@ -42,8 +41,6 @@ public final class ArchiveMerge implements MergeOutput {
     private TableReader partitions;
     private RetentionSelector live;
     private SortedWriter writer;
-    private PartitionKey partition;
-    private int previousSegment;
     private long droppedBytes;
 
     /** @param inputs in log order. The first may start below the archive's end, if another leader chose that end */
@@ -52,8 +49,7 @@ public final class ArchiveMerge implements MergeOutput {
         this.catalog = archive.catalog();
         this.inputs = inputs;
         this.objects = objects;
-        this.archived =
-                archive.advancedTo(catalog.endLsn(), view.segments().all()).belowFrontier();
+        this.archived = archive.belowEnd(view.segments().all());
         Segment first = inputs.get(0);
         Segment last = inputs.get(inputs.size() - 1);
         this.rewrites = first.isArchived();
@@ -76,7 +72,7 @@ public final class ArchiveMerge implements MergeOutput {
                 prepare(segment);
             }
             live = new RetentionSelector(reader, view.segments().compacted());
-            SegmentMerge merge = new SegmentMerge(new AdjacentSegments(sources.all()), this::keeps, this);
+            SegmentMerge merge = new SegmentMerge(sources.all(), this::keeps, this::add);
             // Ordinary uploads must keep up with the producers, so only erasures yield.
             boolean erases = inputs.stream().anyMatch(Segment::awaitsErasure);
             while (!(erases ? MergeSlices.advance(merge, STEP_BYTES, clock) : merge.advance(STEP_BYTES))) {
@@ -86,7 +82,7 @@ public final class ArchiveMerge implements MergeOutput {
             }
             return writer == null
                     ? Optional.empty()
-                    : Optional.of(objects.upload(writer, deferred, info, 0, this::olderIndex, replaceByMs(nowMs)));
+                    : Optional.of(objects.upload(writer, deferred, info, 0, archived, replaceByMs(nowMs)));
         } finally {
             if (writer != null) {
                 writer.close();
@@ -124,31 +120,16 @@ public final class ArchiveMerge implements MergeOutput {
                 : nowMs + objects.objects().remote().settings().eraseAfterMs();
     }
 
-    private Optional<SegmentIndex> olderIndex(int ordinal) throws IOException {
-        Segment segment = archived.get(ordinal);
-        return segment == null ? Optional.empty() : Optional.of(segment.index());
-    }
-
-    @Override
-    public void begin(PartitionKey key, int previous) {
-        partition = key;
-        previousSegment = previous;
-    }
-
-    @Override
-    public void add(SourceBatch batch) throws IOException {
+    private void add(SourceBatch batch, boolean first) throws IOException {
         if (writer == null) {
             List<ByteBuffer> controls = sources.controls();
             controls.removeIf(entry -> EntryHeader.lsn(entry, 0) < info.firstLsn());
             writer = objects.create(info.firstSegment(), controls);
-            writer.linkTo(this::olderIndex);
+            writer.linkTo(archived);
         }
-        if (partition != null) {
-            writer.begin(
-                    partition,
-                    rewrites ? previousSegment : previousInArchive(),
-                    live.state().copy());
-            partition = null;
+        if (first) {
+            int previous = rewrites ? batch.previousSegment() : previousInArchive(batch.key(), batch.previousSegment());
+            writer.begin(batch.key(), previous, live.state().copy());
         }
         if (rewrites || batch.isFiltered() || batch.at().sizeBytes() < DeferredBatches.MIN_BYTES) {
             writer.add(batch.lsn(), batch.filtered());
@@ -158,7 +139,7 @@ public final class ArchiveMerge implements MergeOutput {
     }
 
     /** Translates the current partition's link from the leader's ordinals to the archive's. */
-    private int previousInArchive() throws IOException {
+    private int previousInArchive(PartitionKey partition, int previousSegment) throws IOException {
         int found = overlapsArchive() ? archived.newestIn(inputs.get(0).firstLsn(), info.firstLsn(), partition) : -1;
         if (found >= 0) {
             return found;

@@ -3,6 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.DirtyPart;
 import io.braid.log.compact.TopicCompaction;
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.merge.PartitionSource.TimedBatch;
 import io.braid.log.segment.Segment;
@@ -61,7 +62,7 @@ final class CompactionCandidateScan {
         PassSize due = new PassSize();
         PassSize stragglers = new PassSize();
         double surplusBytes = 0;
-        PartitionKeys keys = takePending();
+        MergedKeys keys = takePending();
         for (PartitionKey key = keys.next(); key != null; key = keys.next()) {
             PartitionJob job = source.moveTo(key) ? eligible() : null;
             if (job == null) {
@@ -83,14 +84,14 @@ final class CompactionCandidateScan {
         return due;
     }
 
-    private PartitionKeys takePending() throws IOException {
-        PartitionKeys keys = new PartitionKeys(segments);
+    private MergedKeys takePending() throws IOException {
+        MergedKeys keys = new MergedKeys();
         for (Segment segment : pending.due(segments, nowMs)) {
             if (examined.size() == MAX_SEGMENTS) {
                 incomplete = true;
                 break;
             }
-            if (keys.add(segment, policy)) {
+            if (keys.add(DirectoryKeys.ofCompactedTopics(segments, segment, policy))) {
                 examined.add(segment);
                 examinedBytes += segment.endPosition();
             }
@@ -116,13 +117,11 @@ final class CompactionCandidateScan {
         return job.missingBytes() <= 2.0 * examinedBytes;
     }
 
-    /** Returns the keys that {@link #survey} visited. */
-    PartitionKeys keys() throws IOException {
-        PartitionKeys keys = new PartitionKeys(segments);
+    /** Adds the keys that {@link #survey} visited. */
+    void addKeysTo(MergedKeys keys) throws IOException {
         for (Segment segment : examined) {
-            keys.add(segment, policy);
+            keys.add(DirectoryKeys.ofCompactedTopics(segments, segment, policy));
         }
-        return keys;
     }
 
     /** Returns the job for the source's current partition, or null if the pass does not compact it. */

@@ -4,6 +4,7 @@ import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.LatestRecordSelector;
 import io.braid.log.compact.OffsetMap;
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
@@ -86,11 +87,11 @@ final class CompactionPass implements AutoCloseable {
     /** Writes the run. Returns false if the pass ended before the last partition. */
     boolean write(CompactionCandidateScan candidates, CopyErasures erasures, List<List<CompactedSet.Member>> absorbed)
             throws IOException {
-        PartitionKeys keys = candidates.keys();
-        keys.addKeys(erasures.jobs().keySet());
+        MergedKeys keys = DirectoryKeys.ofRuns(source.segments(), absorbed);
+        candidates.addKeysTo(keys);
+        keys.addAll(erasures.jobs().keySet());
         Set<Segment> obsolete = new HashSet<>();
         for (List<CompactedSet.Member> members : absorbed) {
-            keys.add(members);
             members.forEach(member -> obsolete.add(member.segment()));
         }
         PartitionKey key = keys.next();

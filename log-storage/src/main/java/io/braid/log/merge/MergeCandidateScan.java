@@ -10,19 +10,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Scans a log for segments that are worth merging. Used once, on a background thread; blocks. */
-final class MergeCandidateScan {
+/**
+ * Scans a log for segments that are worth merging. Created on the shard thread, and used once on a background thread; blocks.
+ *
+ * @param lsn the log's next LSN when the partition table snapshot was taken
+ * @param deaths the value of {@link io.braid.log.retention.ReclaimSignal#deaths} at that time
+ * @param committedBelow no follower needs to fetch entries below this LSN
+ * @param checkpointLsn the LSN of the oldest checkpoint; recovery needs no earlier segment to restore the
+ *     partitions' offsets
+ * @param active the active segment's index
+ * @param activeIsOld whether any dead batch is a reason to seal the active segment
+ */
+record MergeCandidateScan(
+        SegmentList segments,
+        TableSnapshot tables,
+        long lsn,
+        long deaths,
+        long committedBelow,
+        long checkpointLsn,
+        Optional<ActiveIndexView> active,
+        boolean activeIsOld) {
     /** A segment is not merged within this time of its expected deletion, because waiting frees it without a copy. */
     private static final long EXPIRES_SOON_MS = 120_000;
-
-    private final SegmentList segments;
-    private final TableSnapshot tables;
-    private final long lsn;
-    private final long deaths;
-    private final long committedBelow;
-    private final long checkpointLsn;
-    private final Optional<ActiveIndexView> active;
-    private final boolean activeIsOld;
 
     /**
      * The result of a scan.
@@ -47,48 +56,6 @@ final class MergeCandidateScan {
             long fileBytes,
             long deadBytes,
             boolean incomplete) {}
-
-    /**
-     * Must be called on the shard thread.
-     *
-     * @param lsn the log's next LSN when the partition table snapshot was taken
-     * @param deaths the value of {@link io.braid.log.retention.ReclaimSignal#deaths} at that time
-     * @param committedBelow no follower needs to fetch entries below this LSN
-     * @param checkpointLsn the LSN of the oldest checkpoint; recovery needs no earlier segment to restore the
-     *     partitions' offsets
-     * @param active the active segment's index
-     * @param activeIsOld whether any dead batch is a reason to seal the active segment
-     */
-    MergeCandidateScan(
-            SegmentList segments,
-            TableSnapshot tables,
-            long lsn,
-            long deaths,
-            long committedBelow,
-            long checkpointLsn,
-            Optional<ActiveIndexView> active,
-            boolean activeIsOld) {
-        this.segments = segments;
-        this.tables = tables;
-        this.lsn = lsn;
-        this.deaths = deaths;
-        this.committedBelow = committedBelow;
-        this.checkpointLsn = checkpointLsn;
-        this.active = active;
-        this.activeIsOld = activeIsOld;
-    }
-
-    long lsn() {
-        return lsn;
-    }
-
-    TableSnapshot tables() {
-        return tables;
-    }
-
-    SegmentList segments() {
-        return segments;
-    }
 
     /**
      * Scans all segments.

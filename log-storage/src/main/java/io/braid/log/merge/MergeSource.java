@@ -1,23 +1,17 @@
 package io.braid.log.merge;
 
-import io.braid.log.disk.RangeReader;
-import io.braid.log.index.SegmentIndex;
-import io.braid.log.index.SegmentInfo;
-import io.braid.log.segment.BatchFilter;
+import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A sealed segment that is an input of a merge. Used by one thread at a time; blocks. */
-interface MergeSource {
-    SegmentInfo info();
+abstract class MergeSource {
+    final Segment segment;
 
-    SegmentIndex index() throws IOException;
-
-    /** See {@link io.braid.log.segment.Segment#filter}. */
-    default BatchFilter erasure() {
-        return BatchFilter.NONE;
+    MergeSource(Segment segment) {
+        this.segment = segment;
     }
 
     /**
@@ -27,13 +21,13 @@ interface MergeSource {
      * @return the number of bytes read, or 0 when preparation is complete
      * @throws CorruptSegmentException if an entry is corrupt
      */
-    long prepare(long maxBytes) throws IOException;
+    abstract long prepare(long maxBytes) throws IOException;
 
     /**
      * Returns the 64-byte headers of the non-batch entries to keep, in LSN order. Valid after {@link #prepare} has
      * completed.
      */
-    List<ByteBuffer> controls() throws IOException;
+    abstract List<ByteBuffer> controls() throws IOException;
 
     /**
      * Returns the LSN of a batch's entry. Valid after {@link #prepare} has completed.
@@ -41,11 +35,10 @@ interface MergeSource {
      * @param row the batch's row in the index
      * @param position the batch's position in the file
      */
-    long lsn(int row, long position) throws IOException;
-
-    /** Returns the segment's file, for reads that need no buffering. */
-    RangeReader reader() throws IOException;
+    abstract long lsn(int row, long position) throws IOException;
 
     /** Fills {@code target} from the segment's file. */
-    void read(ByteBuffer target, long position) throws IOException;
+    void read(ByteBuffer target, long position) throws IOException {
+        segment.file().readFully(target, position);
+    }
 }

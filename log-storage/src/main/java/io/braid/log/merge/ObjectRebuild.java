@@ -7,7 +7,6 @@ import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.remote.ObjectControls;
-import io.braid.log.remote.RemoteObject;
 import io.braid.log.remote.SegmentData;
 import io.braid.log.retention.BatchSelector;
 import io.braid.log.retention.RetentionSelector;
@@ -22,13 +21,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Writes the segment of a damaged object again in the scratch directory, guided by the object's local index. Used once, by
  * one thread; blocks.
  */
-public final class ObjectRebuild implements MergeOutput, AutoCloseable {
+public final class ObjectRebuild implements AutoCloseable {
     private final CompactionView view;
     private final OpenArchive archive;
     private final CatalogEntry entry;
@@ -41,11 +39,10 @@ public final class ObjectRebuild implements MergeOutput, AutoCloseable {
     private SortedWriter writer;
     private SortedWriter.Written written;
 
-    /** The current partition's row in the object, or null if the object lacks that partition. */
-    private DirectoryEntry row;
+    /** The row of {@link #foundKey} in the object, or null if the object lacks that partition. */
+    private DirectoryEntry found;
 
-    /** The current partition until its first batch is written, and null afterward. */
-    private PartitionKey starting;
+    private PartitionKey foundKey;
 
     /** @param entry must not be compacted */
     public ObjectRebuild(CompactionView view, OpenArchive archive, CatalogEntry entry, ObjectWriter objects)
@@ -54,9 +51,7 @@ public final class ObjectRebuild implements MergeOutput, AutoCloseable {
         this.archive = archive;
         this.entry = entry;
         this.objects = objects;
-        this.archived = archive.advancedTo(
-                        archive.catalog().endLsn(), view.segments().all())
-                .belowFrontier();
+        this.archived = archive.belowEnd(view.segments().all());
         this.index = archive.segment(entry).index();
         this.partitions = view.tables().reader();
         this.live = new RetentionSelector(partitions, CompactedSet.of(archive.compacted()));
@@ -82,7 +77,8 @@ public final class ObjectRebuild implements MergeOutput, AutoCloseable {
         }
     }
 
-    private boolean isInObject(BatchSelector.Candidate batch) {
+    private boolean isInObject(BatchSelector.Candidate batch) throws IOException {
+        DirectoryEntry row = rowOf(batch.key());
         return row != null
                 && batch.at().baseOffset() >= row.firstOffset()
                 && batch.at().lastOffset() <= row.lastOffset();
@@ -98,33 +94,30 @@ public final class ObjectRebuild implements MergeOutput, AutoCloseable {
         ObjectControls original = archive.controls(entry, objects.objects());
         original.download();
         writer = objects.create(entry.info().firstSegment(), original.read().orElse(derivedControls));
-        writer.linkTo(this::olderIndex);
-        new SegmentMerge(new AdjacentSegments(sources), selector, this).advance(Long.MAX_VALUE);
+        writer.linkTo(archived);
+        new SegmentMerge(sources, selector, this::add).advance(Long.MAX_VALUE);
         if (writer.batches() == 0) {
             return false;
         }
-        written = writer.complete(entry.info(), 0, this::olderIndex);
+        written = writer.complete(entry.info(), 0, archived);
         return true;
     }
 
-    private Optional<SegmentIndex> olderIndex(int ordinal) throws IOException {
-        Segment segment = archived.get(ordinal);
-        return segment == null ? Optional.empty() : Optional.of(segment.index());
+    /** Returns the partition's entry in the object's index, or null. */
+    private DirectoryEntry rowOf(PartitionKey key) throws IOException {
+        if (!key.equals(foundKey)) {
+            found = index.find(key).orElse(null);
+            foundKey = key;
+        }
+        return found;
     }
 
-    @Override
-    public void begin(PartitionKey key, int previous) throws IOException {
-        row = index.find(key.idMsb(), key.idLsb(), key.partition()).orElse(null);
-        starting = key;
-    }
-
-    @Override
-    public void add(SourceBatch batch) throws IOException {
+    private void add(SourceBatch batch, boolean first) throws IOException {
         copiedLiveBytes += live.keeps(batch) ? batch.at().sizeBytes() : 0;
-        if (starting != null) {
+        if (first) {
             PartitionState state = live.state();
-            writer.begin(starting, row.previousSegment(), state == null ? CopyState.NONE : state.copy());
-            starting = null;
+            writer.begin(
+                    batch.key(), rowOf(batch.key()).previousSegment(), state == null ? CopyState.NONE : state.copy());
         }
         writer.add(batch.lsn(), batch.bytes());
     }
@@ -136,15 +129,9 @@ public final class ObjectRebuild implements MergeOutput, AutoCloseable {
 
     /** Uploads a successful copy under a new name. */
     public CatalogEntry uploadReplacement() throws IOException {
-        RemoteObject object = objects.objects()
-                .upload(
-                        file(),
-                        SegmentData.FILE,
-                        objects.leaderEpoch(),
-                        written.info().endPosition(),
-                        Math.toIntExact(written.indexBytes()));
+
         return new CatalogEntry(
-                object.stored(),
+                objects.upload(written, SegmentData.FILE),
                 written.info(),
                 0,
                 copiedLiveBytes == writer.batchBytes() ? CatalogEntry.NEVER : entry.deadSinceMs(),

@@ -4,9 +4,9 @@ import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.FileStep;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.index.SegmentInfo;
-import io.braid.log.remote.RemoteObject;
 import io.braid.log.remote.SegmentData;
 import io.braid.log.remote.ShardObjects;
+import io.braid.log.remote.StoredObject;
 import io.braid.log.sorted.SortedWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,25 +22,20 @@ public record ObjectWriter(ShardObjects objects, int leaderEpoch) {
         return new SortedWriter(file, ordinal, CatalogEntry.SHARED, controls, true, FileStep.NONE);
     }
 
-    /** Completes and uploads a segment; see {@link SortedWriter#finish} and {@link CatalogEntry}. */
-    public CatalogEntry upload(SortedWriter writer, SegmentInfo info, int run, SegmentIndexes older, long replaceByMs)
-            throws IOException {
-        return upload(writer, SegmentData.FILE, info, run, older, replaceByMs);
-    }
-
-    /** Uploads a segment whose file may have holes. */
-    CatalogEntry upload(
+    /** Completes and uploads a segment, whose file may have holes; see {@link SortedWriter#finish} and {@link CatalogEntry}. */
+    public CatalogEntry upload(
             SortedWriter writer, SegmentData data, SegmentInfo info, int run, SegmentIndexes older, long replaceByMs)
             throws IOException {
         try (writer) {
             SortedWriter.Written written = writer.complete(info, run, older);
-            RemoteObject object = objects.upload(
-                    written.file(),
-                    data,
-                    leaderEpoch,
-                    written.info().endPosition(),
-                    Math.toIntExact(written.indexBytes()));
-            return new CatalogEntry(object.stored(), written.info(), run, CatalogEntry.NEVER, replaceByMs);
+            return new CatalogEntry(upload(written, data), written.info(), run, CatalogEntry.NEVER, replaceByMs);
         }
+    }
+
+    /** Uploads a complete segment, and deletes its file. */
+    StoredObject upload(SortedWriter.Written written, SegmentData data) throws IOException {
+        int indexBytes = Math.toIntExact(written.indexBytes());
+        return objects.upload(written.file(), data, leaderEpoch, written.info().endPosition(), indexBytes)
+                .stored();
     }
 }

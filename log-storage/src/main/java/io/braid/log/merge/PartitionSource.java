@@ -58,6 +58,10 @@ final class PartitionSource implements BatchSource, AutoCloseable {
         budget = reads;
     }
 
+    SegmentList segments() {
+        return segments;
+    }
+
     /** Moves to a partition. Returns false if it has been deleted. */
     boolean moveTo(PartitionKey next) throws IOException {
         budget.spend(0); // lets the scan yield or end, even if it reads no batches

@@ -1,6 +1,7 @@
 package io.braid.log.merge;
 
 import io.braid.log.compact.CompactionBudget;
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
@@ -21,10 +22,8 @@ public final class RunCopy {
     }
 
     static void write(CompactionView view, List<CompactedSet.Member> members, CompactedRun run) throws IOException {
-        PartitionKeys keys = new PartitionKeys(view.segments());
-        for (List<CompactedSet.Member> old : CompactedSet.of(members).byRun()) {
-            keys.add(old);
-        }
+        MergedKeys keys =
+                DirectoryKeys.ofRuns(view.segments(), CompactedSet.of(members).byRun());
         Set<Segment> obsolete =
                 members.stream().map(CompactedSet.Member::segment).collect(Collectors.toSet());
         try (PartitionSource source = new PartitionSource(view);

@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.segment.CompactedSet;
@@ -88,10 +89,7 @@ final class RunUsage {
     }
 
     private void survey(SegmentList segments, PartitionSource source) throws IOException {
-        PartitionKeys keys = new PartitionKeys(segments);
-        for (List<CompactedSet.Member> run : segments.compacted().byRun()) {
-            keys.add(run);
-        }
+        MergedKeys keys = DirectoryKeys.ofRuns(segments, segments.compacted().byRun());
         for (CompactedSet.Member member : segments.compacted().members()) {
             Usage used = new Usage();
             usage.put(member.segment(), used);

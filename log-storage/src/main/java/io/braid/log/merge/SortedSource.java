@@ -1,12 +1,9 @@
 package io.braid.log.merge;
 
-import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.ReadAhead;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.SegmentIndex;
-import io.braid.log.index.SegmentInfo;
 import io.braid.log.rows.RowCursor;
-import io.braid.log.segment.BatchFilter;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.log.sorted.SortedFile;
@@ -19,8 +16,7 @@ import java.util.zip.CRC32C;
 /**
  * A merge input that is already sorted. The caller must keep the file retained. Used by one thread at a time; blocks.
  */
-final class SortedSource implements MergeSource {
-    private final Segment segment;
+final class SortedSource extends MergeSource {
     private final int logTag;
     private final ControlFilter filter;
     private final List<ByteBuffer> controls = new ArrayList<>();
@@ -28,28 +24,13 @@ final class SortedSource implements MergeSource {
     private long[] lsns;
 
     SortedSource(Segment segment, int logTag, ControlFilter filter) {
-        this.segment = segment;
+        super(segment);
         this.logTag = logTag;
         this.filter = filter;
     }
 
     @Override
-    public SegmentInfo info() {
-        return segment.info();
-    }
-
-    @Override
-    public SegmentIndex index() throws IOException {
-        return segment.index();
-    }
-
-    @Override
-    public BatchFilter erasure() {
-        return segment.filter();
-    }
-
-    @Override
-    public long prepare(long maxBytes) throws IOException {
+    long prepare(long maxBytes) throws IOException {
         if (lsns != null) {
             return 0;
         }
@@ -80,22 +61,17 @@ final class SortedSource implements MergeSource {
     }
 
     @Override
-    public List<ByteBuffer> controls() {
+    List<ByteBuffer> controls() {
         return controls;
     }
 
     @Override
-    public long lsn(int row, long position) {
+    long lsn(int row, long position) {
         return lsns[row];
     }
 
     @Override
-    public RangeReader reader() throws IOException {
-        return segment.file().reader();
-    }
-
-    @Override
-    public void read(ByteBuffer target, long position) throws IOException {
+    void read(ByteBuffer target, long position) throws IOException {
         if (!ahead.read(segment.file().reader(), target, position)) {
             throw new CorruptSegmentException(segment.ordinal(), position, "the file ends within a batch");
         }

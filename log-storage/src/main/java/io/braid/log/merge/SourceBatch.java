@@ -2,7 +2,6 @@ package io.braid.log.merge;
 
 import io.braid.log.disk.RangeReader;
 import io.braid.log.index.BatchLocation;
-import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.BatchSelector;
 import io.braid.log.segment.BatchFilter;
@@ -18,16 +17,22 @@ final class SourceBatch implements BatchSelector.Candidate {
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(64 << 10);
     private MergeSource source;
-    private DirectoryEntry partition;
+    private PartitionKey key;
+    private int previousSegment;
     private BatchLocation at;
     private int row;
     private boolean read;
     private long bytesRead;
 
+    void setPartition(PartitionKey partition, int previous) {
+        key = partition;
+        previousSegment = previous;
+    }
+
     /** @param itsRow the batch's row in the source's index */
-    void set(MergeSource from, DirectoryEntry of, BatchLocation location, int itsRow) {
+    void set(MergeSource from, BatchLocation location, int itsRow) {
         source = from;
-        partition = of;
+
         at = location;
         row = itsRow;
         read = false;
@@ -39,18 +44,13 @@ final class SourceBatch implements BatchSelector.Candidate {
     }
 
     @Override
-    public long topicIdMsb() {
-        return partition.topicIdMsb();
+    public PartitionKey key() {
+        return key;
     }
 
-    @Override
-    public long topicIdLsb() {
-        return partition.topicIdLsb();
-    }
-
-    @Override
-    public int partition() {
-        return partition.partition();
+    /** Returns the ordinal of the partition's segment before the inputs of the merge, or -1. */
+    int previousSegment() {
+        return previousSegment;
     }
 
     @Override
@@ -63,8 +63,8 @@ final class SourceBatch implements BatchSelector.Candidate {
         return source.lsn(row, at.position());
     }
 
-    @Override
-    public ByteBuffer bytes() throws IOException {
+    /** Reads and verifies the entire batch on demand, and returns it between position and limit. Do not modify it. */
+    ByteBuffer bytes() throws IOException {
         if (!read) {
             int size = at.sizeBytes();
             if (buffer.capacity() < size) {
@@ -83,14 +83,12 @@ final class SourceBatch implements BatchSelector.Candidate {
     }
 
     boolean isFiltered() {
-        return source.erasure() != BatchFilter.NONE;
+        return source.segment.filter() != BatchFilter.NONE;
     }
 
     /** Like {@link #bytes}, without the erased records. */
     ByteBuffer filtered() throws IOException {
-        return isFiltered()
-                ? source.erasure().apply(new PartitionKey(topicIdMsb(), topicIdLsb(), partition()), bytes())
-                : bytes();
+        return source.segment.filter().apply(key, bytes());
     }
 
     /** Reads only the header, and compares it with the index. The caller must verify the batch's CRC. */
@@ -104,7 +102,7 @@ final class SourceBatch implements BatchSelector.Candidate {
     }
 
     RangeReader reader() throws IOException {
-        return source.reader();
+        return source.segment.file().reader();
     }
 
     private boolean matchesIndex() {

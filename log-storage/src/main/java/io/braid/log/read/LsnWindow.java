@@ -1,6 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.index.SegmentIndex;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
@@ -110,17 +111,7 @@ final class LsnWindow {
 
     /** Returns the first batch that ends after an LSN, or {@link #count} if there is none. */
     int firstEndingAfter(long lsn, LogOffsets offsets) {
-        int low = 0;
-        int high = lsns.length;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (offsets.nextLsn(lsn(middle), records[middle]) > lsn) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return low;
+        return BinarySearch.first(0, lsns.length, i -> offsets.nextLsn(lsn(i), records[i]) > lsn);
     }
 
     // In the following accessors, i is the batch's index in LSN order.

@@ -2,6 +2,7 @@ package io.braid.log.read;
 
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.segment.Segment;
 import io.braid.protocol.scan.RangeSet;
 import java.io.IOException;
@@ -25,9 +26,10 @@ public record TopicRanges(Uuid topicId, RangeSet partitions) implements LogOrder
             return true;
         }
         SegmentIndex index = segment.index();
-        PartitionKey first = new PartitionKey(
-                topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partitions.first());
-        for (int row = ceiling(index, first); row < index.partitions(); row++) {
+        PartitionKey first = PartitionKey.of(topicId, partitions.first());
+        int firstRow =
+                BinarySearch.first(0, index.partitions(), row -> index.key(row).compareTo(first) >= 0);
+        for (int row = firstRow; row < index.partitions(); row++) {
             PartitionKey key = index.key(row);
             if (!contains(key.idMsb(), key.idLsb()) || key.partition() >= partitions.end()) {
                 return false;
@@ -37,19 +39,5 @@ public record TopicRanges(Uuid topicId, RangeSet partitions) implements LogOrder
             }
         }
         return false;
-    }
-
-    private static int ceiling(SegmentIndex index, PartitionKey key) throws IOException {
-        int low = 0;
-        int high = index.partitions();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (index.key(middle).compareTo(key) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 }

@@ -1,8 +1,8 @@
 package io.braid.log.retention;
 
 import io.braid.log.index.BatchLocation;
+import io.braid.log.index.PartitionKey;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /**
  * Selects the batches that survive a merge. It is called once per input batch, ordered by topic id (unsigned),
@@ -17,21 +17,12 @@ public interface BatchSelector {
 
     /** The batch under consideration. Valid until the selector returns. */
     interface Candidate {
-        long topicIdMsb();
-
-        long topicIdLsb();
-
-        int partition();
+        PartitionKey key();
 
         /** Returns the batch's location and index fields in the source segment. */
         BatchLocation at();
 
         /** Returns the LSN of the batch's entry, which may require reading the entry header. */
         long lsn() throws IOException;
-
-        /**
-         * Reads and verifies the entire batch on demand, and returns it between position and limit. Do not modify it.
-         */
-        ByteBuffer bytes() throws IOException;
     }
 }

@@ -84,8 +84,7 @@ public final class DeadSegments {
     }
 
     private boolean isLive(TableReader partitions, DirectoryEntry entry) throws IOException {
-        return entry.lastOffset() >= compacted.endOffset(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition())
-                && isKept(partitions, entry);
+        return entry.lastOffset() >= compacted.endOffset(entry.key()) && isKept(partitions, entry);
     }
 
     private static boolean isKept(TableReader partitions, DirectoryEntry entry) throws IOException {

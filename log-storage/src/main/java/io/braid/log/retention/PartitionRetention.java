@@ -2,6 +2,7 @@ package io.braid.log.retention;
 
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.IndexSnapshot;
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentWalk;
@@ -17,7 +18,6 @@ import io.braid.log.table.TableSnapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +58,7 @@ public final class PartitionRetention implements RetentionScan {
     private final TimeSearch search;
     private final Map<Segment, SegmentExpiry> expiries = new HashMap<>();
     private final List<Due> due = new ArrayList<>();
-    private final MergedEvents events = new MergedEvents();
+    private final MergedKeys events = new MergedKeys();
     private final List<PartitionKey> heldBack = new ArrayList<>();
     private final List<Segment> incomplete = new ArrayList<>();
     private final Checked before;
@@ -159,8 +159,7 @@ public final class PartitionRetention implements RetentionScan {
         unsealed = inMemory.checked();
         onShortest.accept(inMemory.shortestMs());
         if (leaderEpoch >= 0) {
-            Iterator<PartitionKey> again = revisits.stream().sorted().iterator();
-            events.add(() -> again.hasNext() ? again.next() : null);
+            events.addAll(revisits);
             events.add(inMemory);
         }
     }

@@ -1,5 +1,6 @@
 package io.braid.log.retention;
 
+import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.table.PartitionState;
@@ -15,9 +16,7 @@ public final class RetentionSelector implements BatchSelector {
     private final CompactedCursor compacted;
 
     // Cached state of the last partition.
-    private long idMsb;
-    private long idLsb;
-    private int partition = -1;
+    private PartitionKey key;
     private long startOffset;
     private PartitionState state;
 
@@ -28,9 +27,8 @@ public final class RetentionSelector implements BatchSelector {
 
     @Override
     public boolean keeps(Candidate batch) throws IOException {
-        boolean same = batch.partition() == partition && batch.topicIdMsb() == idMsb && batch.topicIdLsb() == idLsb;
-        if (!same) {
-            loadPartition(batch);
+        if (!batch.key().equals(key)) {
+            loadPartition(batch.key());
         }
         return batch.at().lastOffset() >= startOffset;
     }
@@ -40,13 +38,9 @@ public final class RetentionSelector implements BatchSelector {
         return state;
     }
 
-    private void loadPartition(Candidate batch) throws IOException {
-        idMsb = batch.topicIdMsb();
-        idLsb = batch.topicIdLsb();
-        partition = batch.partition();
-        state = partitions.find(idMsb, idLsb, partition);
-        startOffset = state == null
-                ? Long.MAX_VALUE
-                : Math.max(state.logStartOffset(), compacted.endOffset(idMsb, idLsb, partition));
+    private void loadPartition(PartitionKey next) throws IOException {
+        key = next;
+        state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
+        startOffset = state == null ? Long.MAX_VALUE : Math.max(state.logStartOffset(), compacted.endOffset(key));
     }
 }

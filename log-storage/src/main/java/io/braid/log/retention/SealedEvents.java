@@ -2,6 +2,7 @@ package io.braid.log.retention;
 
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentWalk;
@@ -14,7 +15,7 @@ import java.util.function.LongConsumer;
  * also those with {@code retention.bytes}. Topics that cannot have such a partition are skipped. Used by one thread at a
  * time; blocks.
  */
-final class SealedEvents implements PartitionEvents {
+final class SealedEvents implements MergedKeys.Source {
     private final SegmentWalk walk;
     private final long sealedMs;
     private final TimeRange ages;

@@ -10,6 +10,7 @@ import io.braid.log.index.PartitionIndex;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.TimeRange;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.table.PartitionState;
 import java.io.IOException;
@@ -78,7 +79,7 @@ final class TimeSearch {
             return batches.firstNotOlder(cutoffMs, fromOffset, endOffset);
         }
         PartitionKey key = new PartitionKey(state.idMsb(), state.idLsb(), state.partition());
-        int first = firstReaching(cutoffMs);
+        int first = BinarySearch.first(segments, segment -> segment.reachedMs >= cutoffMs);
         for (int i = first; i < segments.size(); i++) {
             Sealed segment = segments.get(i);
             if (Ordinals.precedes(state.newestSegment(), segment.index.info().firstSegment())) {
@@ -94,20 +95,6 @@ final class TimeSearch {
             }
         }
         return searchUnsealed(state, batches, cutoffMs, fromOffset, endOffset);
-    }
-
-    private int firstReaching(long timestampMs) {
-        int low = 0;
-        int high = segments.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (segments.get(middle).reachedMs >= timestampMs) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return low;
     }
 
     private DirectoryEntry find(Sealed segment, PartitionKey key) throws IOException {

@@ -2,6 +2,7 @@ package io.braid.log.retention;
 
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
+import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.rows.RowSort;
 import io.braid.log.table.PartitionTableSnapshot;
@@ -11,7 +12,7 @@ import org.agrona.collections.IntArrayList;
  * Like {@link SealedEvents}, for the batches that are indexed in memory. Also finds the shortest retention time in the
  * active segment. Does no work if nothing has been appended and nothing is due. Used by one thread at a time.
  */
-final class UnsealedEvents implements PartitionEvents {
+final class UnsealedEvents implements MergedKeys.Source {
     /**
      * The state after a check.
      *
@@ -121,10 +122,6 @@ final class UnsealedEvents implements PartitionEvents {
 
     @Override
     public PartitionKey next() {
-        if (next == sorted.length) {
-            return null;
-        }
-        int row = sorted[next++];
-        return new PartitionKey(partitions.topicIdMsb(row), partitions.topicIdLsb(row), partitions.partition(row));
+        return next == sorted.length ? null : PartitionKey.of(partitions, sorted[next++]);
     }
 }

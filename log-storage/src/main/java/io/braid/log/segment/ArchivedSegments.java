@@ -1,9 +1,12 @@
 package io.braid.log.segment;
 
 import io.braid.log.index.PartitionKey;
+import io.braid.log.index.SegmentIndex;
+import io.braid.log.index.SegmentIndexes;
+import io.braid.log.rows.BinarySearch;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 
 /**
  * The archived segments that have replaced a replica's oldest segments. Partition rows and index files still name the
@@ -13,7 +16,7 @@ import java.util.function.Predicate;
  * @param segments in log order, without compacted segments
  * @param replaced in log order
  */
-public record ArchivedSegments(List<Segment> segments, List<Replaced> replaced) {
+public record ArchivedSegments(List<Segment> segments, List<Replaced> replaced) implements SegmentIndexes {
     public static final ArchivedSegments NONE = new ArchivedSegments(List.of(), List.of());
 
     /** The replica's segments after the previous range, up to an ordinal and an LSN. */
@@ -26,13 +29,19 @@ public record ArchivedSegments(List<Segment> segments, List<Replaced> replaced) 
 
     /** Returns the segment that covers an archived ordinal, or null if it was deleted. */
     public Segment get(int ordinal) {
-        int i = firstWhere(segments, segment -> segment.lastOrdinal() >= ordinal);
+        int i = BinarySearch.first(segments, segment -> segment.lastOrdinal() >= ordinal);
         return i < segments.size() && segments.get(i).ordinal() <= ordinal ? segments.get(i) : null;
+    }
+
+    @Override
+    public Optional<SegmentIndex> find(int ordinal) throws IOException {
+        Segment segment = get(ordinal);
+        return segment == null ? Optional.empty() : Optional.of(segment.index());
     }
 
     /** Returns the archived ordinal that a partition's link to a replaced segment stands for, or -1. Blocks. */
     public int resolve(int ordinal, PartitionKey key) throws IOException {
-        int i = firstWhere(replaced, range -> range.lastOrdinal() >= ordinal);
+        int i = BinarySearch.first(replaced, range -> range.lastOrdinal() >= ordinal);
         return ordinal < 0 || i == replaced.size()
                 ? -1
                 : newestIn(
@@ -43,7 +52,7 @@ public record ArchivedSegments(List<Segment> segments, List<Replaced> replaced) 
 
     /** Returns a replaced ordinal that resolves to a segment, or -1 if the replica had no data there. */
     public int aliasOf(Segment segment) {
-        int i = firstWhere(replaced, range -> range.endLsn() >= segment.endLsn());
+        int i = BinarySearch.first(replaced, range -> range.endLsn() >= segment.endLsn());
         return i < replaced.size() ? replaced.get(i).lastOrdinal() : lastReplaced();
     }
 
@@ -55,31 +64,13 @@ public record ArchivedSegments(List<Segment> segments, List<Replaced> replaced) 
 
     /** Returns the ordinal of a partition's newest segment that overlaps an LSN range, or -1. Blocks. */
     public int newestIn(long fromLsn, long endLsn, PartitionKey key) throws IOException {
-        for (int i = firstWhere(segments, segment -> segment.firstLsn() >= endLsn) - 1;
+        for (int i = BinarySearch.first(segments, segment -> segment.firstLsn() >= endLsn) - 1;
                 i >= 0 && segments.get(i).endLsn() > fromLsn;
                 i--) {
-            if (segments.get(i)
-                    .index()
-                    .find(key.idMsb(), key.idLsb(), key.partition())
-                    .isPresent()) {
+            if (segments.get(i).index().find(key).isPresent()) {
                 return segments.get(i).ordinal();
             }
         }
         return -1;
-    }
-
-    /** Returns the index of the first element that passes a test which all later ones pass too, or the list's size. */
-    public static <T> int firstWhere(List<T> list, Predicate<T> test) {
-        int low = 0;
-        int high = list.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (test.test(list.get(middle))) {
-                high = middle;
-            } else {
-                low = middle + 1;
-            }
-        }
-        return low;
     }
 }

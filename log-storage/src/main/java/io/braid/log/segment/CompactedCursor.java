@@ -47,17 +47,15 @@ public final class CompactedCursor {
     }
 
     /** Like {@link CompactedSet#endOffset}. */
-    public long endOffset(long idMsb, long idLsb, int partition) throws IOException {
-        if (!runs.isEmpty()) {
-            slices(new PartitionKey(idMsb, idLsb, partition));
-        }
+    public long endOffset(PartitionKey key) throws IOException {
+        slices(key);
         return endOffset();
     }
 
     /** Returns the offset below which a partition's batches in a segment are superseded by newer compacted segments. */
     public long supersededBelow(Segment segment, PartitionKey key) throws IOException {
         if (!segment.isCompacted()) {
-            return endOffset(key.idMsb(), key.idLsb(), key.partition());
+            return endOffset(key);
         }
         return slices(key).stream()
                 .filter(slice -> slice.segment() == segment)
@@ -68,12 +66,7 @@ public final class CompactedCursor {
 
     /** Returns whether some of the entry's batches are still current, not superseded by a newer run. */
     public boolean isCurrent(CompactedSet.Member member, DirectoryEntry entry) throws IOException {
-        for (SegmentSlice slice : slices(entry.key())) {
-            if (slice.segment() == member.segment()) {
-                return true;
-            }
-        }
-        return false;
+        return slices(entry.key()).stream().anyMatch(slice -> slice.segment() == member.segment());
     }
 
     /** A position in one run. */

@@ -5,6 +5,7 @@ import io.braid.log.index.CompactedSegments;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
+import io.braid.log.rows.BinarySearch;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
@@ -99,8 +100,9 @@ public final class CompactedSet implements CompactedSegments {
 
     /** Returns the members that are not archived. */
     public List<Member> own() {
-        return members.subList(0, ArchivedSegments.firstWhere(members, member -> member.segment()
-                .isArchived()));
+        int firstArchived =
+                BinarySearch.first(members, member -> member.segment().isArchived());
+        return members.subList(0, firstArchived);
     }
 
     public boolean isEmpty() {

@@ -3,6 +3,7 @@ package io.braid.log.segment;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexes;
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.sorted.SegmentManifest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class SegmentSet implements SegmentIndexes {
     /** Switches to another state of the archive in one step, and returns the replica's own segments that it replaces. */
     public List<Segment> archive(ArchivedSegments archived, List<CompactedSet.Member> runs) {
         List<Segment> own = all();
-        int kept = ArchivedSegments.firstWhere(own, segment -> segment.ordinal() > archived.lastReplaced());
+        int kept = BinarySearch.first(own, segment -> segment.ordinal() > archived.lastReplaced());
         set(archived, own.subList(kept, own.size()), compacted().withArchived(runs));
         return own.subList(0, kept);
     }

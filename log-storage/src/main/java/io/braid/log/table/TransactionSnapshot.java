@@ -1,5 +1,6 @@
 package io.braid.log.table;
 
+import io.braid.log.rows.BinarySearch;
 import java.util.Comparator;
 import java.util.List;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -38,18 +39,9 @@ final class TransactionSnapshot {
 
     /** Returns the first offset of the partition's oldest open transaction, or {@code otherwise} if there is none. */
     long firstOpen(int partitionRow, long otherwise) {
-        int low = 0;
-        int high = open.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (open.get(middle).partitionRow() < partitionRow) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low < open.size() && open.get(low).partitionRow() == partitionRow
-                ? open.get(low).firstOffset()
+        int first = BinarySearch.first(open, one -> one.partitionRow() >= partitionRow);
+        return first < open.size() && open.get(first).partitionRow() == partitionRow
+                ? open.get(first).firstOffset()
                 : otherwise;
     }
 }

@@ -144,7 +144,7 @@ final class ArchiveOracle extends Actor implements FaultyStore.Observer {
                     .segments()
                     .compacted()
                     .cursor()
-                    .endOffset(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
+                    .endOffset(batch.key());
             world.check(
                     batch.at().lastOffset() < compactedEnd
                             || batch.lsn()
