@@ -2,6 +2,7 @@ package io.braid.log;
 
 import io.braid.log.archive.ArchivableLog;
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.IoTask;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
 import io.braid.log.merge.Merger;
@@ -104,7 +105,7 @@ record ArchiveAccess(
     }
 
     @Override
-    public void exclusively(Merger.Task task) throws IOException {
+    public void exclusively(IoTask task) throws IOException {
         maintenance.exclusively(task);
     }
 

@@ -1,9 +1,9 @@
 package io.braid.log;
 
+import io.braid.log.disk.IoTask;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.IndexSnapshot;
-import io.braid.log.merge.Merger;
 import io.braid.log.segment.FilePins;
 import io.braid.log.state.CorruptStateException;
 import io.braid.log.state.RunFiles;
@@ -75,7 +75,7 @@ final class Checkpoints {
         this.context = context;
         this.files = context.files();
         this.runFiles =
-                files.runs(this::onCorrupt).withCachedReads(context.directory().driver());
+                files.runs(this::onCorrupt).withCachedReads(context.directory().driver()::openCached);
         this.flusher = flusher;
         this.pins = pins;
         this.log = log;
@@ -90,7 +90,7 @@ final class Checkpoints {
         corrupt = true;
         try {
             if (Files.deleteIfExists(file)) {
-                context.events().onCorruption(context.shard(), 0, 0, file, 0, "partition state: " + reason);
+                context.onCorruption(0, 0, file, 0, "partition state: " + reason);
             }
         } catch (IOException e) {
             context.directory().onWorkFailed(e);
@@ -220,17 +220,17 @@ final class Checkpoints {
      *
      * @param alone whether to delete all older checkpoints that recovery does not need, to free their segments
      */
-    Merger.Task checkpoint(boolean alone) {
+    IoTask checkpoint(boolean alone) {
         idle = false;
         return task(true, alone ? 1 : KEPT);
     }
 
     /** Returns a task that writes the tables' changes to a run, so that their rows can be evicted. */
-    Merger.Task flush() {
+    IoTask flush() {
         return task(false, KEPT);
     }
 
-    private Merger.Task task(boolean needsCheckpoint, int keep) {
+    private IoTask task(boolean needsCheckpoint, int keep) {
         install();
         discard();
         if (needsCheckpoint || context.config().formats().allowsNewest()) {
@@ -275,7 +275,7 @@ final class Checkpoints {
     }
 
     /** Returns a task that deletes the runs which the tables have left, if one is due. */
-    Optional<Merger.Task> cleanup() {
+    Optional<IoTask> cleanup() {
         if (!runsReplaced || awaitsCommit() || pins.isPinned()) {
             return Optional.empty();
         }

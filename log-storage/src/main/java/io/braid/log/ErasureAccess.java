@@ -1,11 +1,11 @@
 package io.braid.log;
 
 import io.braid.log.archive.LogArchive;
+import io.braid.log.disk.IoTask;
 import io.braid.log.erase.ErasableLog;
 import io.braid.log.files.LogContext;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.MergeBudget;
-import io.braid.log.merge.Merger;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
@@ -77,7 +77,7 @@ record ErasureAccess(ArchiveAccess parts, LogContext context, MergeBudget budget
     }
 
     @Override
-    public void whileOpen(Merger.Task task) throws IOException {
+    public void whileOpen(IoTask task) throws IOException {
         parts.maintenance().unlessStopped(task);
     }
 }

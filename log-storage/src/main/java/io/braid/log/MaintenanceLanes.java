@@ -2,6 +2,7 @@ package io.braid.log;
 
 import io.braid.log.config.LogListener;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.IoTask;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.DirectoryState;
@@ -143,14 +144,14 @@ final class MaintenanceLanes {
     }
 
     /** Runs a task on the calling thread while no housekeeping task runs. */
-    void exclusively(Merger.Task task) throws IOException {
+    void exclusively(IoTask task) throws IOException {
         synchronized (housekeeping) {
             task.run();
         }
     }
 
     /** Like {@link #exclusively}, but fails if the log is closed or being truncated. */
-    void unlessStopped(Merger.Task task) throws IOException {
+    void unlessStopped(IoTask task) throws IOException {
         exclusively(() -> {
             if (stopped) {
                 throw new SegmentDeletedException("the log of shard " + shard + " was stopped");
@@ -187,7 +188,7 @@ final class MaintenanceLanes {
             return urgent;
         }
         if (!housekeepingInFlight && sealed.isEmpty() && dead.isEmpty() && !merger.hasResults()) {
-            Optional<Merger.Task> work = housekeepingDue(nowMs);
+            Optional<IoTask> work = housekeepingDue(nowMs);
             if (work.isPresent()) {
                 housekeepingInFlight = true;
                 int scheduledRound = round.get();
@@ -226,7 +227,7 @@ final class MaintenanceLanes {
         return due;
     }
 
-    private Optional<Merger.Task> housekeepingDue(long nowMs) {
+    private Optional<IoTask> housekeepingDue(long nowMs) {
         for (Segment segment : log.segments().withCompacted()) {
             if (segment.indexHealth() == Segment.IndexHealth.CORRUPT) {
                 int logTag = log.tail().logTag();
@@ -237,12 +238,12 @@ final class MaintenanceLanes {
                 return Optional.of(() -> seal(segment, older, nowMs));
             }
         }
-        Optional<Merger.Task> rewritten = merger.housekeepingDue(!pins.isPinned());
+        Optional<IoTask> rewritten = merger.housekeepingDue(!pins.isPinned());
         if (rewritten.isPresent()) {
             return rewritten;
         }
         boolean dataDied = reclaim.count() != reclaimSeen;
-        Optional<Merger.Task> checkpoint = checkpoints.canWrite() ? checkpointDue(dataDied) : Optional.empty();
+        Optional<IoTask> checkpoint = checkpoints.canWrite() ? checkpointDue(dataDied) : Optional.empty();
         if (checkpoint.isPresent()) {
             return checkpoint;
         }
@@ -261,21 +262,21 @@ final class MaintenanceLanes {
         return Optional.empty();
     }
 
-    private Optional<Merger.Task> checkpointDue(boolean dataDied) {
+    private Optional<IoTask> checkpointDue(boolean dataDied) {
         boolean forSpace = checkpoints.isRequested() || checkpoints.isWorth(merger.waitsForCheckpoint());
         if (forSpace || checkpoints.hasGrown(dataDied && !directory.writable())) {
             merger.onCheckpoint();
             return Optional.of(checkpoints.checkpoint(forSpace));
         }
         if (memory.isFlushDue()) {
-            Merger.Task flush = checkpoints.flush();
+            IoTask flush = checkpoints.flush();
             memory.onFlushStarted();
             return Optional.of(flush);
         }
         return checkpoints.cleanup();
     }
 
-    private void runHousekeeping(Merger.Task work, int scheduledRound) {
+    private void runHousekeeping(IoTask work, int scheduledRound) {
         synchronized (housekeeping) {
             try {
                 if (!isCanceled(scheduledRound)) {
@@ -319,8 +320,8 @@ final class MaintenanceLanes {
         segment.onIndexRebuilt();
         searchAgain = true;
         Path index = LogFiles.index(segment.file().path());
-        events.onCorruption(
-                shard, segment.firstLsn(), segment.firstLsn(), index, 0, "corrupt index rebuilt from its segment");
+        context.onCorruption(
+                segment.firstLsn(), segment.firstLsn(), index, 0, "corrupt index rebuilt from its segment");
     }
 
     /** Writes a rolled segment's index and moves its file out of Chronicle's directory. */

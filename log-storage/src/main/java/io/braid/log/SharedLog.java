@@ -639,7 +639,7 @@ public final class SharedLog implements AutoCloseable {
         }
         String reason = "the volume lost unflushed entries without a reboot; the log ended at LSN " + witness.endLsn();
         long minBytes = witness.endLsn() - nextLsn; // the size is unknown, but each LSN needs at least one byte
-        context.events().onUnsyncedTailLost(context.shard(), nextLsn, minBytes, reason);
+        context.onUnsyncedTailLost(nextLsn, minBytes, reason);
         return Optional.of(new LostEntries(nextLsn, nextLsn, reason));
     }
 

@@ -13,6 +13,7 @@ import io.braid.log.compact.TopicCompaction;
 import io.braid.log.config.RewriteConfig;
 import io.braid.log.disk.FileStep;
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
 import io.braid.log.segment.CompactedCursor;
@@ -266,7 +267,8 @@ class CompactionModelTest {
         CompactedCursor compacted = log.log.segments().compacted().cursor();
         for (Model model : models.values()) {
             if (model.topic != ORDINARY && model.logStart < model.nextOffset) {
-                assertThat(compacted.endOffset(model.topic, 1, model.partition)).isEqualTo(model.nextOffset);
+                assertThat(compacted.endOffset(new PartitionKey(model.topic, 1, model.partition)))
+                        .isEqualTo(model.nextOffset);
             }
         }
         check();

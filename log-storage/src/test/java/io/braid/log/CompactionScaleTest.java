@@ -11,6 +11,7 @@ import io.braid.log.config.LogFormats;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryBatch;
+import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.Segment;
 import io.braid.log.state.StateBudget;
@@ -104,8 +105,8 @@ class CompactionScaleTest extends CompactedLog {
 
             CompactedCursor compacted = log.log.segments().compacted().cursor();
             for (Segment segment : log.log.segments().all()) {
-                assertThat(segment.holdsLive(
-                                entry -> entry.lastOffset() >= compacted.endOffset(COMPACTED, 1, entry.partition())))
+                assertThat(segment.holdsLive(entry -> entry.lastOffset()
+                                >= compacted.endOffset(new PartitionKey(COMPACTED, 1, entry.partition()))))
                         .isFalse();
             }
             assertThat(log.log.segments().compacted().byRun()).hasSizeLessThan(4);

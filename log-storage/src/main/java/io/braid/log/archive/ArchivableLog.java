@@ -1,9 +1,9 @@
 package io.braid.log.archive;
 
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.IoTask;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
-import io.braid.log.merge.Merger;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.ArchiveMarks;
 import io.braid.log.table.EpochTable;
@@ -49,7 +49,7 @@ public interface ArchivableLog {
     void flush() throws IOException;
 
     /** Runs a task while no segment is sealed or deleted. Any thread. */
-    void exclusively(Merger.Task task) throws IOException;
+    void exclusively(IoTask task) throws IOException;
 
     /** Deletes the replica's own segments after {@link #install}. Must run {@link #exclusively}. */
     void delete(List<Segment> replaced) throws IOException;

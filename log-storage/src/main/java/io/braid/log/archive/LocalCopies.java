@@ -112,17 +112,10 @@ final class LocalCopies extends ArchiveJob {
     private void repairIndexes(OpenArchive archive) throws IOException {
         for (CatalogEntry entry : archive.catalog().entries()) {
             if (archive.segment(entry).indexHealth() == Segment.IndexHealth.CORRUPT) {
-                archive.object(entry).downloadIndex();
+                RemoteObject object = archive.object(entry);
+                object.downloadIndex();
                 archive.segment(entry).onIndexRebuilt();
-                replica.context
-                        .events()
-                        .onCorruption(
-                                replica.context.shard(),
-                                0,
-                                0,
-                                archive.object(entry).indexFile(),
-                                0,
-                                "corrupt index downloaded again");
+                replica.context.onCorruption(0, 0, object.indexFile(), 0, "corrupt index downloaded again");
             }
         }
     }

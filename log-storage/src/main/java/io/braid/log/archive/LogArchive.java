@@ -3,6 +3,7 @@ package io.braid.log.archive;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
@@ -257,7 +258,7 @@ public final class LogArchive {
     }
 
     /** Returns an operation that lists the stored segments which the applied catalog does not name. Any thread may run it. */
-    public RemoteWaits.Operation<Set<ObjectName>> objectsOutsideCatalog() {
+    public IoSupplier<Set<ObjectName>> objectsOutsideCatalog() {
         if (!isEnabled()) {
             return Set::of;
         }

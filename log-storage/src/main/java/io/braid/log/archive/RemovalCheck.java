@@ -150,15 +150,9 @@ final class RemovalCheck extends ArchiveJob {
 
     /** Verifies an object of a later catalog, whose index the replica lacks. */
     private boolean isIntact(CatalogEntry entry) throws IOException {
-        try {
-            ObjectFormat.verify(replica.remote().store(), replica.keys().segment(entry.name()), entry.object());
-            return true;
-        } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
-            return false;
-        }
+        String key = replica.keys().segment(entry.name());
+        return StoreException.succeeds(
+                () -> ObjectFormat.verify(replica.remote().store(), key, entry.object()));
     }
 
     private boolean repair(CatalogEntry entry, CompactionView view) throws IOException {

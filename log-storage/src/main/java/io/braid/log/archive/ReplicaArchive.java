@@ -2,10 +2,10 @@ package io.braid.log.archive;
 
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.IoTask;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.merge.Compactor;
-import io.braid.log.merge.Merger;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.remote.ShardKeys;
@@ -105,7 +105,7 @@ final class ReplicaArchive extends ArchiveJob {
     }
 
     /** Changes the log's files, unless the log has been closed. Any thread. */
-    void unlessStopped(Merger.Task task) throws IOException {
+    void unlessStopped(IoTask task) throws IOException {
         log.exclusively(() -> {
             if (stopped) {
                 throw new SegmentDeletedException("the log of shard " + context.shard() + " was closed");

@@ -2,9 +2,9 @@ package io.braid.log.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.braid.log.disk.Checksums;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /** Frames the bytes of a file with a magic string and a version before them, and a CRC32C after them. */
 record Envelope(String magic) {
@@ -33,8 +33,6 @@ record Envelope(String magic) {
     }
 
     private static int crc(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - Integer.BYTES);
-        return (int) crc.getValue();
+        return Checksums.of(ByteBuffer.wrap(bytes, 0, bytes.length - Integer.BYTES));
     }
 }

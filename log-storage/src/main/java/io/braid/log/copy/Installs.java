@@ -1,5 +1,6 @@
 package io.braid.log.copy;
 
+import io.braid.log.disk.IoFunction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,23 +16,18 @@ public final class Installs {
     /** The latest install of each shard, or empty while it is starting. */
     private final Map<Integer, Optional<SnapshotInstall>> latest = new HashMap<>();
 
-    /** Creates an install. */
-    public interface Start {
-        SnapshotInstall run(SnapshotSwitch directories) throws IOException;
-    }
-
     public Installs(Path shards) {
         this.shards = shards;
     }
 
     /** Starts an install, whose files are protected until it is closed. */
-    public SnapshotInstall start(int shard, Start start) throws IOException {
+    public SnapshotInstall start(int shard, IoFunction<SnapshotSwitch, SnapshotInstall> start) throws IOException {
         synchronized (this) {
             latest.put(shard, Optional.empty());
         }
         SnapshotInstall install = null;
         try {
-            install = start.run(new SnapshotSwitch(shards, shard));
+            install = start.apply(new SnapshotSwitch(shards, shard));
             return install;
         } finally {
             synchronized (this) {

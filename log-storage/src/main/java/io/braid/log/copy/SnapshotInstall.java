@@ -13,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -131,11 +130,7 @@ public final class SnapshotInstall implements AutoCloseable {
 
     private void begin(SnapshotFile file) throws IOException {
         abandonPart();
-        part = FileChannel.open(
-                partOf(file),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE);
+        part = DurableFiles.create(partOf(file));
         step.done();
     }
 

@@ -5,12 +5,11 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * Reads and writes small checksummed property files. The value of {@code crc} is the CRC32C, as 8 hex digits, of the
@@ -31,27 +30,30 @@ public final class CheckedProperties {
             return Optional.empty(); // a malformed escape
         }
         Object crc = properties.remove(CRC);
-        boolean intact = crc == null ? !hasMergedCrc(properties) : crc.equals(crcOf(properties));
+        boolean intact = crc == null ? !hasMergedCrc(properties) : crc.equals(Checksums.hexOf(lines(properties)));
         return intact ? Optional.of(properties) : Optional.empty();
+    }
+
+    /** Returns the properties in a file, or none if the file is missing or corrupt. */
+    public static Map<String, String> readOrEmpty(Path file) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        if (Files.exists(file)) {
+            read(file).ifPresent(read -> read.forEach((key, value) -> values.put((String) key, (String) value)));
+        }
+        return values;
     }
 
     /** Writes a file atomically. */
     public static void write(Path file, Map<String, String> values) throws IOException {
         Properties properties = new Properties();
         properties.putAll(values);
-        DurableFiles.writeAtomically(file, lines(properties) + CRC + "=" + crcOf(properties) + "\n");
+        DurableFiles.writeAtomically(file, Checksums.withCrcLine(lines(properties)));
     }
 
     /** Detects a corrupt line break before the checksum, which would otherwise look like a file of an older version. */
     private static boolean hasMergedCrc(Properties properties) {
         return properties.values().stream()
                 .anyMatch(value -> value.toString().matches("(?s).*" + CRC + "=[0-9a-f]{8}"));
-    }
-
-    private static String crcOf(Properties properties) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines(properties).getBytes(StandardCharsets.ISO_8859_1));
-        return String.format(Locale.ROOT, "%08x", crc.getValue());
     }
 
     private static String lines(Properties properties) {

@@ -20,10 +20,17 @@ public final class DurableFiles {
 
     /** Writes a small text file atomically. */
     public static void writeAtomically(Path file, String text) throws IOException {
+        writeAtomically(file, text, FileStep.NONE);
+    }
+
+    /** Like {@link #writeAtomically(Path, String)}, and reports the steps before and after the rename. */
+    public static void writeAtomically(Path file, String text, FileStep step) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.write(temporary, text.getBytes(StandardCharsets.ISO_8859_1));
         force(temporary);
+        step.done();
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        step.done();
         force(file.getParent());
     }
 

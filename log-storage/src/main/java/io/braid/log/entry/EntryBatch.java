@@ -101,9 +101,7 @@ public final class EntryBatch {
     /** Adds an entry that advances a partition's log start offset, unless that offset is already higher. */
     public void addLogStart(long idMsb, long idLsb, int partition, int leaderEpoch, long newLogStart) {
         int i = add(EntryType.LOG_START, leaderEpoch, NO_PAYLOAD);
-        idMsbs[i] = idMsb;
-        idLsbs[i] = idLsb;
-        partitions[i] = partition;
+        key(i, idMsb, idLsb, partition);
         offsets[i] = newLogStart;
     }
 
@@ -114,9 +112,7 @@ public final class EntryBatch {
 
     /** Adds a topic deletion, which removes the topic from the tables and makes its batches dead. */
     public void addTopicDeleted(long idMsb, long idLsb, int leaderEpoch) {
-        int i = add(EntryType.TOPIC_DELETED, leaderEpoch, NO_PAYLOAD);
-        idMsbs[i] = idMsb;
-        idLsbs[i] = idLsb;
+        key(add(EntryType.TOPIC_DELETED, leaderEpoch, NO_PAYLOAD), idMsb, idLsb, 0);
     }
 
     /** Adds a cut, which must be the first entry. */

@@ -238,6 +238,11 @@ public final class EntryHeader {
         return buffer.getInt(at + PAYLOAD_LENGTH);
     }
 
+    /** Returns the size of an entry without its padding. */
+    static long length(ByteBuffer buffer, int at) {
+        return (long) SIZE + taggedLength(buffer, at) + Integer.toUnsignedLong(payloadLength(buffer, at));
+    }
+
     public static long topicIdMsb(ByteBuffer buffer, int at) {
         return buffer.getLong(at + TOPIC_ID_MSB);
     }

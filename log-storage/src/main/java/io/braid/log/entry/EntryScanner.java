@@ -161,7 +161,7 @@ public final class EntryScanner {
         entryPosition = at;
         frameOfEntry = documentStart;
         documentStart = UNKNOWN;
-        position = EntryHeader.align(at + entryLength(index(at)));
+        position = EntryHeader.align(at + EntryHeader.length(window, index(at)));
         endPosition = position;
         return Step.ENTRY;
     }
@@ -213,7 +213,7 @@ public final class EntryScanner {
         if (expectedLsn >= 0 && EntryHeader.lsn(window, i) != expectedLsn && !EntryHeader.isTruncation(window, i)) {
             return false;
         }
-        long length = entryLength(i);
+        long length = EntryHeader.length(window, i);
         if (length > MAX_ENTRY_BYTES) {
             return false;
         }
@@ -249,28 +249,15 @@ public final class EntryScanner {
     }
 
     private boolean headersMatch(int entry) {
-        int batch = entry + EntryHeader.SIZE + EntryHeader.taggedLength(window, entry);
+        int batch = EntryHeader.payload(window, entry);
         return BatchHeader.sizeInBytes(window, batch) == EntryHeader.payloadLength(window, entry)
                 && BatchHeader.baseOffset(window, batch) == EntryHeader.baseOffset(window, entry);
     }
 
     private boolean isBatch(int entry) {
-        int batch = entry + EntryHeader.SIZE + EntryHeader.taggedLength(window, entry);
-        int length = EntryHeader.payloadLength(window, entry);
-        if (!headersMatch(entry)) {
-            return false;
-        }
-        crc.reset();
-        int limit = window.limit();
-        crc.update(window.limit(batch + length).position(batch + BatchHeader.CRC_COVERED_FROM));
-        window.limit(limit).position(0);
-        return (int) crc.getValue() == BatchHeader.crc(window, batch);
-    }
-
-    private long entryLength(int i) {
-        return (long) EntryHeader.SIZE
-                + EntryHeader.taggedLength(window, i)
-                + Integer.toUnsignedLong(EntryHeader.payloadLength(window, i));
+        return headersMatch(entry)
+                && BatchHeader.verifyCrc(
+                        window, EntryHeader.payload(window, entry), EntryHeader.payloadLength(window, entry));
     }
 
     /** Returns whether {@link #next} reached Chronicle's end-of-file mark. */
@@ -320,8 +307,7 @@ public final class EntryScanner {
 
     /** Returns the index of the current entry's payload in {@link #buffer}. */
     public int payload() {
-        int header = header();
-        return header + EntryHeader.SIZE + EntryHeader.taggedLength(window, header);
+        return EntryHeader.payload(window, header());
     }
 
     /** Returns the file position of the current entry's payload. */

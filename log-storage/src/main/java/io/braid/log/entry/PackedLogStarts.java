@@ -2,6 +2,7 @@ package io.braid.log.entry;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * The payload of an {@link EntryType#LOG_STARTS} entry: new log start offsets for many partitions, at about five bytes
@@ -33,21 +34,13 @@ public final class PackedLogStarts {
 
     public void add(long idMsb, long idLsb, int partition, long logStartOffset) {
         boolean newTopic = bytes.position() == 0 || idMsb != lastMsb || idLsb != lastLsb;
-        put(2L * partition + (newTopic ? 1 : 0));
+        ByteUtils.writeUnsignedVarlong(2L * partition + (newTopic ? 1 : 0), bytes);
         if (newTopic) {
             bytes.putLong(idMsb).putLong(idLsb);
             lastMsb = idMsb;
             lastLsb = idLsb;
         }
-        put(logStartOffset);
-    }
-
-    private void put(long number) {
-        long rest = number;
-        for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-            bytes.put((byte) (rest | 0x80));
-        }
-        bytes.put((byte) rest);
+        ByteUtils.writeUnsignedVarlong(logStartOffset, bytes);
     }
 
     ByteBuffer payload() {

@@ -1,8 +1,8 @@
 package io.braid.log.erase;
 
 import io.braid.log.archive.LogArchive;
+import io.braid.log.disk.IoTask;
 import io.braid.log.merge.CompactionView;
-import io.braid.log.merge.Merger;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
@@ -29,5 +29,5 @@ public interface ErasableLog {
     Optional<String> obstacle(Segment marked);
 
     /** Runs a task unless the log has been closed, and delays its closing meanwhile. Any thread. */
-    void whileOpen(Merger.Task task) throws IOException;
+    void whileOpen(IoTask task) throws IOException;
 }

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Properties;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -37,12 +37,10 @@ record FinishedPass(long afterId, long throughId, long completedMs, Set<ObjectNa
 
     /** Returns the passes of a log. A corrupt file only causes another search. Blocks. */
     static List<FinishedPass> read(Path directory) throws IOException {
-        Path file = directory.resolve(FILE);
-        Properties stored =
-                Files.exists(file) ? CheckedProperties.read(file).orElseGet(Properties::new) : new Properties();
+        Map<String, String> stored = CheckedProperties.readOrEmpty(directory.resolve(FILE));
         List<FinishedPass> passes = new ArrayList<>();
-        for (String key : stored.stringPropertyNames()) {
-            String line = stored.getProperty(key);
+        for (String key : stored.keySet()) {
+            String line = stored.get(key);
             if (key.matches("\\d{1,18}") && line.matches("\\d{1,18} \\d{1,18} -?\\d{1,18} (.* )?end")) {
                 String[] fields = line.split(" ", -1);
                 Set<ObjectName> replaced = Arrays.stream(fields, NUMBERS, fields.length - 1)

@@ -1,12 +1,12 @@
 package io.braid.log.erase;
 
 import io.braid.log.compact.CompactionBudget;
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.merge.BatchedBudget;
 import io.braid.log.merge.MergeBudget;
 import io.braid.log.remote.ObjectName;
-import io.braid.log.remote.RemoteWaits;
 import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
@@ -208,9 +208,9 @@ public final class LogErasure {
     }
 
     private Task finish(ErasurePass pass, long nowMs) {
-        RemoteWaits.Operation<Set<ObjectName>> listing = log.archive().objectsOutsideCatalog();
+        IoSupplier<Set<ObjectName>> listing = log.archive().objectsOutsideCatalog();
         return unused -> {
-            Set<ObjectName> replaced = pass.sawAllUploads() ? listing.run() : Set.of();
+            Set<ObjectName> replaced = pass.sawAllUploads() ? listing.get() : Set.of();
             long sweptMs = pass.sawAllUploads() ? FinishedPass.UNSWEPT : FinishedPass.UNLISTED;
             finished.add(new FinishedPass(pass.afterId, pass.throughId, nowMs, replaced, sweptMs)
                     .retaining(replaced, nowMs));
@@ -220,9 +220,9 @@ public final class LogErasure {
     }
 
     private Task awaitSweep(long nowMs) {
-        RemoteWaits.Operation<Set<ObjectName>> listing = log.archive().objectsOutsideCatalog();
+        IoSupplier<Set<ObjectName>> listing = log.archive().objectsOutsideCatalog();
         return unused -> {
-            Set<ObjectName> replaced = listing.run();
+            Set<ObjectName> replaced = listing.get();
             finished.replaceAll(pass -> pass.retaining(replaced, nowMs));
             return false;
         };

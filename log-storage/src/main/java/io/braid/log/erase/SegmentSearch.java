@@ -79,9 +79,7 @@ final class SegmentSearch implements AutoCloseable {
         if (omitted.isPresent() || segment.isCompacted()) {
             return omitted.orElse(0) > 0;
         }
-        if (!segment.file().tryRetain()) {
-            throw segment.deleted();
-        }
+        segment.retainFile();
         try {
             EntryScanner scanner = new EntryScanner(segment.file().reader(), view.logTag(), 0, SCAN_BYTES);
             scanner.skipRecords();

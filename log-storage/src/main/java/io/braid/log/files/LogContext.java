@@ -5,6 +5,7 @@ import io.braid.log.config.LogListener;
 import io.braid.log.remote.ShardObjects;
 import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,6 +42,16 @@ public record LogContext(
 
     public RandomGenerator random() {
         return directory.runtime().random();
+    }
+
+    /** See {@link LogListener#onCorruption}. */
+    public void onCorruption(long fromLsn, long toLsn, Path file, long position, String reason) {
+        events.onCorruption(shard, fromLsn, toLsn, file, position, reason);
+    }
+
+    /** See {@link LogListener#onUnsyncedTailLost}. */
+    public void onUnsyncedTailLost(long endLsn, long bytes, String reason) {
+        events.onUnsyncedTailLost(shard, endLsn, bytes, reason);
     }
 
     /**

@@ -13,13 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Properties;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -205,14 +202,10 @@ public final class LogFiles implements SegmentStore {
 
     /** Returns the checkpoint files, newest first. */
     public List<Path> checkpoints() throws IOException {
-        List<Path> found = new ArrayList<>();
-        for (Path path : DurableFiles.list(directory)) {
-            if (CHECKPOINT.matcher(path.getFileName().toString()).matches()) {
-                found.add(path);
-            }
-        }
-        found.sort(Comparator.comparing((Path path) -> path.getFileName().toString())
-                .reversed());
+        List<Path> found = DurableFiles.list(directory);
+        found.removeIf(
+                path -> !CHECKPOINT.matcher(path.getFileName().toString()).matches());
+        found.sort(Comparator.reverseOrder());
         return found;
     }
 
@@ -232,33 +225,25 @@ public final class LogFiles implements SegmentStore {
 
     /** Returns the sealed segments in log order. */
     public List<Sealed> sealedSegments() throws IOException {
-        List<Sealed> found = new ArrayList<>();
-        for (Path path : DurableFiles.list(directory)) {
-            Matcher name = SEALED.matcher(path.getFileName().toString());
-            if (name.matches()) {
-                int rewrite = name.group(3) == null ? 0 : Integer.parseInt(name.group(3));
-                found.add(new Sealed(Long.parseLong(name.group(1)), Integer.parseInt(name.group(2)), rewrite, path));
-            }
-        }
-        found.sort(Comparator.comparingInt(Sealed::segment));
-        return found;
+        return segmentsNamedBy(SEALED);
     }
 
     /** Returns the segments whose data file is missing although their index file exists, in log order. */
     public List<Sealed> lostSegments() throws IOException {
+        List<Sealed> found = segmentsNamedBy(INDEX);
+        found.removeIf(segment -> Files.exists(segment.path()));
+        return found;
+    }
+
+    /** Returns the segments that the names of the matching segment files or index files describe, by ordinal. */
+    private List<Sealed> segmentsNamedBy(Pattern pattern) throws IOException {
         List<Sealed> found = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {
-            Matcher name = INDEX.matcher(path.getFileName().toString());
+            Matcher name = pattern.matcher(path.getFileName().toString());
             if (name.matches()) {
-                long firstLsn = Long.parseLong(name.group(1));
-                int segment = Integer.parseInt(name.group(2));
                 int rewrite = name.group(3) == null ? 0 : Integer.parseInt(name.group(3));
-                Path log = rewrite == 0
-                        ? sealed(firstLsn, segment)
-                        : directory.resolve(rewrittenName(firstLsn, segment, rewrite));
-                if (!Files.exists(log)) {
-                    found.add(new Sealed(firstLsn, segment, rewrite, log));
-                }
+                Path log = directory.resolve(name.group().replace(INDEX_SUFFIX, LOG_SUFFIX));
+                found.add(new Sealed(Long.parseLong(name.group(1)), Integer.parseInt(name.group(2)), rewrite, log));
             }
         }
         found.sort(Comparator.comparingInt(Sealed::segment));
@@ -350,12 +335,9 @@ public final class LogFiles implements SegmentStore {
      * @throws IOException if the file has an unknown version
      */
     public OptionalInt readTag() throws IOException {
-        Optional<Properties> read = exists() ? CheckedProperties.read(properties()) : Optional.empty();
-        if (read.isEmpty()) {
-            return OptionalInt.empty();
-        }
-        String version = read.get().getProperty(VERSION);
-        String tag = read.get().getProperty("tag", "");
+        Map<String, String> read = CheckedProperties.readOrEmpty(properties());
+        String version = read.get(VERSION);
+        String tag = read.getOrDefault("tag", "");
         if (version == null || !TAG.matcher(tag).matches()) {
             return OptionalInt.empty();
         }
@@ -392,13 +374,12 @@ public final class LogFiles implements SegmentStore {
 
     /** Raises the version to at least this one, and returns the resulting version. */
     private synchronized String raiseVersion(String version) throws IOException {
-        Optional<Properties> read = exists() ? CheckedProperties.read(properties()) : Optional.empty();
-        String current = read.map(found -> found.getProperty(VERSION)).orElse(version);
+        Map<String, String> values = CheckedProperties.readOrEmpty(properties());
+        String current = values.getOrDefault(VERSION, version);
         if (current.compareTo(version) >= 0) {
             return current;
         }
-        Map<String, String> values = new HashMap<>();
-        read.get().forEach((key, value) -> values.put((String) key, (String) value));
+
         values.put(VERSION, version);
         CheckedProperties.write(properties(), values);
         return version;

@@ -1,6 +1,7 @@
 package io.braid.log.files;
 
 import io.braid.log.disk.DiskDriver;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.SystemError;
 import java.io.IOException;
@@ -34,11 +35,7 @@ public final class Preallocation {
             throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try {
-            try (FileChannel channel = FileChannel.open(
-                    temporary,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE)) {
+            try (FileChannel channel = DurableFiles.create(temporary)) {
                 allocateRange(driver, temporary, 0, allocatedBytes);
                 channel.write(ByteBuffer.allocate(HEAD_BYTES), 0);
                 if (lengthBytes > allocatedBytes) {

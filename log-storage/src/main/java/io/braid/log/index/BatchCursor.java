@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.disk.IoSupplier;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.util.Optional;
@@ -12,7 +13,9 @@ public final class BatchCursor {
     private PartitionChain.PartsForward parts;
     private long fromOffset;
     private SegmentPart.BatchRun run;
-    private Rest rest;
+    /** Opens the cursor that continues this one when it is exhausted, or null. */
+    private IoSupplier<BatchCursor> rest;
+
     private CompactedSegments verifier = CompactedSegments.NONE;
 
     private int segment;
@@ -30,13 +33,8 @@ public final class BatchCursor {
         this.fromOffset = fromOffset;
     }
 
-    /** Opens the cursor that continues an exhausted one. */
-    interface Rest {
-        BatchCursor open() throws IOException;
-    }
-
     /** Sets the cursor to continue with when this one is exhausted. */
-    BatchCursor then(Rest next) {
+    BatchCursor then(IoSupplier<BatchCursor> next) {
         rest = next;
         return this;
     }
@@ -72,7 +70,7 @@ public final class BatchCursor {
             if (part.isPresent()) {
                 run = part.get().from(fromOffset);
             } else if (rest != null) {
-                BatchCursor next = rest.open();
+                BatchCursor next = rest.get();
                 rest = next.rest;
                 run = null;
                 parts = next.parts;

@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.disk.IoFunction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -80,15 +81,11 @@ final class CompactedPartitionIndex extends PartitionIndex {
         return found;
     }
 
-    private interface Lookup<T> {
-        T run(PartitionIndex all) throws IOException;
-    }
-
     /** Runs a lookup, and fails if a compaction may have removed a segment that the lookup needed. */
-    private <T> T verified(Lookup<T> lookup) throws IOException {
+    private <T> T verified(IoFunction<PartitionIndex, T> lookup) throws IOException {
         T result;
         try {
-            result = lookup.run(parts().all());
+            result = lookup.apply(parts().all());
         } catch (IOException e) {
             segments.verify();
             throw e;

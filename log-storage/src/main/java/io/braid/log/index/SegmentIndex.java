@@ -1,6 +1,7 @@
 package io.braid.log.index;
 
 import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.ReopeningReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.rows.Attributes;
 import io.braid.log.rows.RowCursor;
@@ -12,7 +13,6 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Function;
 
 /**
  * The index file of a sealed segment, in either format. It holds one file descriptor. Each thread caches the pages
@@ -68,7 +68,8 @@ public final class SegmentIndex implements AutoCloseable {
      * Like {@link #open(Path)}, for a file in a store. Runs {@code onCorruption} on the reading thread whenever invalid contents are found.
      */
     public static SegmentIndex open(SegmentStore store, Path path, Runnable onCorruption) throws IOException {
-        return of(RowFile.open(store, path, IndexFormat.MAGIC, IndexFormat.KNOWN, corrupt(onCorruption)));
+        RangeReader reader = ReopeningReader.open(store, path);
+        return open(path, reader, 0, reader.size(), onCorruption);
     }
 
     /**
@@ -80,18 +81,10 @@ public final class SegmentIndex implements AutoCloseable {
      */
     public static SegmentIndex open(Path path, RangeReader reader, long start, long bytes, Runnable onCorruption)
             throws IOException {
-        return of(
-                RowFile.open(path, reader, start, bytes, IndexFormat.MAGIC, IndexFormat.KNOWN, corrupt(onCorruption)));
-    }
-
-    private static Function<String, CorruptIndexException> corrupt(Runnable onCorruption) {
-        return reason -> {
+        RowFile file = RowFile.open(path, reader, start, bytes, IndexFormat.MAGIC, IndexFormat.KNOWN, reason -> {
             onCorruption.run();
             return new CorruptIndexException(reason);
-        };
-    }
-
-    private static SegmentIndex of(RowFile file) throws IOException {
+        });
         try {
             return new SegmentIndex(file);
         } catch (IOException | RuntimeException e) {

@@ -5,10 +5,8 @@ import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
-import io.braid.log.disk.RangeReader;
 import io.braid.log.files.LogContext;
 import io.braid.log.segment.FilePins;
-import io.braid.log.state.CorruptStateException;
 import io.braid.log.state.RunFiles;
 import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
@@ -58,36 +56,19 @@ final class KeyFiles {
 
     /** @param onCorrupt receives the problem of each corrupt run, on the thread that read it */
     RunStore store(Consumer<String> onCorrupt) {
-        RunFiles files = context.files()
+        return context.files()
                 .keyRuns((file, reason) -> onCorrupt.accept(file + " " + reason))
-                .withCachedReads(context.directory().driver());
-        return new RunStore() {
-            @Override
-            public long create(Contents contents) throws IOException {
-                return files.create(contents);
-            }
+                .withCachedReads(this::openCached);
+    }
 
-            @Override
-            public RangeReader open(long id) throws IOException {
-                return files.open(id);
-            }
-
-            @Override
-            public CachedPages openCached(long id) throws IOException {
-                if (Files.size(files.file(id)) >= HEAP_RUN_BYTES) {
-                    return files.openCached(id);
-                }
-                byte[] bytes = Files.readAllBytes(files.file(id));
-                return (into, length, position) -> {
-                    System.arraycopy(bytes, (int) position, into, 0, length);
-                    return true;
-                };
-            }
-
-            @Override
-            public CorruptStateException onCorrupt(long id, String reason) {
-                return files.onCorrupt(id, reason);
-            }
+    private CachedPages openCached(Path file) throws IOException {
+        if (Files.size(file) >= HEAP_RUN_BYTES) {
+            return context.directory().driver().openCached(file);
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        return (into, length, position) -> {
+            System.arraycopy(bytes, (int) position, into, 0, length);
+            return true;
         };
     }
 

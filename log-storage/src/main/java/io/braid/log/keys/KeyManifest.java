@@ -1,5 +1,6 @@
 package io.braid.log.keys;
 
+import io.braid.log.disk.Checksums;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * The commit point of an index: a line of {@code key=value} for each component, then the CRC32C of those lines. Immutable.
@@ -24,7 +24,6 @@ import java.util.zip.CRC32C;
  */
 record KeyManifest(int tag, long seed, int hashBits, long lsn, long horizon, List<Long> runs, List<Long> gaps) {
     private static final String VERSION = "1";
-    private static final String CRC = "crc=";
     private static final HexFormat HEX = HexFormat.of();
 
     String text() {
@@ -32,14 +31,13 @@ record KeyManifest(int tag, long seed, int hashBits, long lsn, long horizon, Lis
                 + "\nhash.bits=" + hashBits + "\nlsn=" + lsn + "\nhorizon=" + horizon + "\nruns=" + hex(runs)
                 + "\ngaps="
                 + hex(gaps) + "\n";
-        return withCrc(lines);
+        return Checksums.withCrcLine(lines);
     }
 
     /** @throws IOException if the file is missing, corrupt or of another version */
     static KeyManifest read(Path file) throws IOException {
         String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-        int crcAt = text.lastIndexOf(CRC);
-        if (crcAt < 0 || !text.equals(withCrc(text.substring(0, crcAt)))) {
+        if (Checksums.verifiedLines(text).isEmpty()) {
             throw new IOException(file + " has a checksum mismatch");
         }
         Properties values = new Properties();
@@ -59,12 +57,6 @@ record KeyManifest(int tag, long seed, int hashBits, long lsn, long horizon, Lis
 
     List<Long> allRuns() {
         return Stream.concat(runs.stream(), gaps.stream()).toList();
-    }
-
-    private static String withCrc(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
-        return lines + CRC + HEX.toHexDigits((int) crc.getValue()) + "\n";
     }
 
     private static String hex(List<Long> ids) {

@@ -1,6 +1,7 @@
 package io.braid.log.keys;
 
 import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.RemoteWaits;
@@ -39,11 +40,6 @@ final class OpenIndex {
 
     /** @param tails the tail that receives entries, followed by one that is being written, if any */
     private record State(List<KeyRun> runs, List<KeyTail> tails, long lsn) {}
-
-    @FunctionalInterface
-    private interface Change<T> {
-        T apply() throws IOException;
-    }
 
     private final KeyFiles files;
     private final RunStore store;
@@ -159,13 +155,13 @@ final class OpenIndex {
      *
      * @param maxWaitMs 0 to throw {@link NotCachedException} instead of waiting
      */
-    <T> T read(long maxWaitMs, RemoteWaits.Operation<T> read) throws IOException {
+    <T> T read(long maxWaitMs, IoSupplier<T> read) throws IOException {
         if (stopped) {
             throw closedException();
         }
         NodeClock clock = files.context().clock();
         long endNs = clock.nowNs() + TimeUnit.MILLISECONDS.toNanos(maxWaitMs);
-        return maxWaitMs == 0 ? read.run() : RemoteWaits.during(() -> stopped || clock.nowNs() - endNs > 0, read);
+        return maxWaitMs == 0 ? read.get() : RemoteWaits.during(() -> stopped || clock.nowNs() - endNs > 0, read);
     }
 
     private int tailCapacity() {
@@ -178,13 +174,13 @@ final class OpenIndex {
         return tailCapacity() - tailCapacity() / 16;
     }
 
-    private <T> T locked(Change<T> change) throws IOException {
+    private <T> T locked(IoSupplier<T> change) throws IOException {
         lock.lock();
         try {
             if (closed) {
                 throw closedException();
             }
-            return change.apply();
+            return change.get();
         } finally {
             lock.unlock();
         }

@@ -6,6 +6,7 @@ import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.compact.OffsetMap;
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.index.PartitionKey;
@@ -214,8 +215,7 @@ public final class Compactor {
         return new SegmentDeletedException("segments of shard " + context.shard() + " are being merged");
     }
 
-    private CompactionResult writeTo(RunTarget target, RemoteWaits.Operation<CompactionResult> pass)
-            throws IOException {
+    private CompactionResult writeTo(RunTarget target, IoSupplier<CompactionResult> pass) throws IOException {
         if (!target.begin()) {
             throw busy();
         }
@@ -225,7 +225,7 @@ public final class Compactor {
         lastTarget = target;
         CompactionResult result = null;
         try {
-            result = pass.run();
+            result = pass.get();
             return result;
         } finally {
             target.end(result != null);

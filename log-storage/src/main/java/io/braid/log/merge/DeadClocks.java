@@ -4,7 +4,6 @@ import io.braid.log.disk.CheckedProperties;
 import io.braid.log.files.Preallocation;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -49,11 +48,7 @@ final class DeadClocks {
 
     private Map<String, String> stored() throws IOException {
         if (stored == null) {
-            stored = new HashMap<>();
-            if (Files.exists(file)) {
-                CheckedProperties.read(file)
-                        .ifPresent(read -> read.forEach((key, value) -> stored.put((String) key, (String) value)));
-            }
+            stored = CheckedProperties.readOrEmpty(file);
         }
         return stored;
     }

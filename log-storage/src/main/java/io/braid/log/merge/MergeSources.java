@@ -22,10 +22,7 @@ final class MergeSources implements AutoCloseable {
 
     /** @param skipsCorruption whether a corrupt entry fails the merge only if it is a live batch */
     MergeSource add(Segment segment, int logTag, ControlFilter filter, boolean skipsCorruption) throws IOException {
-        if (!segment.file().tryRetain()) {
-            throw segment.deleted();
-        }
-        retained.add(segment.file());
+        retained.add(segment.retainFile());
         MergeSource source = segment.isSorted()
                 ? new SortedSource(segment, logTag, filter)
                 : new AppendedSource(segment, logTag, filter, skipsCorruption);

@@ -3,6 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.config.RewriteConfig;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.IoTask;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -19,6 +20,7 @@ import io.braid.log.write.GroupFlusher;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -285,12 +287,7 @@ public final class Merger {
                         .isPresent());
     }
 
-    /** A background task on a log's files. */
-    public interface Task {
-        void run() throws IOException;
-    }
-
-    private void inLane(Task piece) {
+    private void inLane(IoTask piece) {
         synchronized (lane) {
             try {
                 if (!stopped) {
@@ -423,7 +420,7 @@ public final class Merger {
     }
 
     /** Returns the next task that must run while nothing else changes the segments. */
-    public Optional<Task> housekeepingDue(boolean unpinned) {
+    public Optional<IoTask> housekeepingDue(boolean unpinned) {
         if (stopped) {
             return Optional.empty();
         }
@@ -564,14 +561,8 @@ public final class Merger {
     private void exclude(Segment segment, long position, Exception cause) {
         if (!segment.isCorrupt()) {
             segment.onCorrupt();
-            context.events()
-                    .onCorruption(
-                            context.shard(),
-                            segment.firstLsn(),
-                            segment.endLsn(),
-                            segment.file().path(),
-                            position,
-                            "cannot be merged: " + cause);
+            Path file = segment.file().path();
+            context.onCorruption(segment.firstLsn(), segment.endLsn(), file, position, "cannot be merged: " + cause);
         }
     }
 

@@ -152,9 +152,7 @@ public final class SegmentReaders implements AutoCloseable {
     }
 
     private static void retain(Segment segment, Reader reader) throws IOException {
-        if (!segment.file().tryRetain()) {
-            throw segment.deleted();
-        }
+        segment.retainFile();
         try {
             reader.mapping = segment.file().mapping();
         } catch (IOException | RuntimeException e) {

@@ -49,9 +49,6 @@ public final class BatchRun {
     /** A single batch above this size is not copied to the heap. */
     private static final int HEAP_BYTES = 1 << 20;
 
-    /** The record batch format version. */
-    private static final byte MAGIC = 2;
-
     private final int segment;
     private int count;
 
@@ -475,7 +472,7 @@ public final class BatchRun {
             throws CorruptBatchException {
         boolean good = isBatch(bytes, at, i);
         if (good && verifyContents) {
-            good = isStamped(bytes, at, i) && crcMatches(bytes, at, sizes[i]);
+            good = isStamped(bytes, at, i) && BatchHeader.verifyCrc(bytes, at, sizes[i]);
         }
         onChecked(file, i, good, verifyContents);
     }
@@ -486,7 +483,8 @@ public final class BatchRun {
 
     /** Checks the fields that the batch's CRC does not cover. */
     private boolean isStamped(ByteBuffer bytes, int at, int i) {
-        return BatchHeader.leaderEpoch(bytes, at) == leaderEpochs[i] && BatchHeader.magic(bytes, at) == MAGIC;
+        return BatchHeader.leaderEpoch(bytes, at) == leaderEpochs[i]
+                && BatchHeader.magic(bytes, at) == BatchHeader.MAGIC;
     }
 
     private void onChecked(SegmentFile file, int i, boolean good, boolean verifyContents) throws CorruptBatchException {
@@ -497,12 +495,6 @@ public final class BatchRun {
         if (verifyContents && file.checked() != null) {
             file.checked().onChecked(positions[i], sizes[i]);
         }
-    }
-
-    private static boolean crcMatches(ByteBuffer bytes, int at, int size) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate().limit(at + size).position(at + BatchHeader.CRC_COVERED_FROM));
-        return (int) crc.getValue() == BatchHeader.crc(bytes, at);
     }
 
     /** Reads a batch's header. */

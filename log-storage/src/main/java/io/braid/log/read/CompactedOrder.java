@@ -118,7 +118,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
         if (buffer.capacity() < window.size(i)) {
             buffer = ByteBuffer.allocate(window.size(i));
         }
-        SegmentFile file = retain(segment);
+        SegmentFile file = segment.retainFile();
         try {
             file.readFully(buffer.clear().limit(window.size(i)), window.position(i));
         } finally {
@@ -127,13 +127,6 @@ final class CompactedOrder implements LogOrderReader.Sink {
         if (!window.matches(i, buffer.clear(), 0)) {
             throw file.corrupt(file.path().getFileName() + ": no valid batch at position " + window.position(i));
         }
-    }
-
-    private static SegmentFile retain(Segment segment) throws IOException {
-        if (!segment.file().tryRetain()) {
-            throw segment.deleted();
-        }
-        return segment.file();
     }
 
     /** Returns the run that holds the current version of an offset, or {@link #NO_RUN} if it is uncompacted. */
@@ -169,7 +162,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
 
         void loadWindow() throws IOException {
             Segment segment = member.segment();
-            SegmentFile file = retain(segment);
+            SegmentFile file = segment.retainFile();
             try {
                 // The segment's end LSN is only one past the first record of its last batch, but a read may start
                 // later in that batch.

@@ -39,14 +39,9 @@ public final class LogOrderReader {
 
         /** Returns false if a segment is sealed and its index has no selected partition. Blocks. */
         default boolean mayBeIn(Segment segment) throws IOException {
-            boolean[] found = {!segment.isSealed()};
-            if (!found[0]) {
-                segment.index().forEach(entry -> {
-                    found[0] = contains(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
-                    return !found[0];
-                });
-            }
-            return found[0];
+            return !segment.isSealed()
+                    || segment.index()
+                            .anyMatch(entry -> contains(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition()));
         }
 
         /** Reports a selected batch that the reader skips, because it has more records than {@link LogOffsets} has room for. */
@@ -183,19 +178,13 @@ public final class LogOrderReader {
         if (!segment.isSealed()) {
             return true;
         }
-        boolean[] reaches = {false};
-        segment.index().forEach(entry -> {
-            reaches[0] = entry.maxTimestamp() >= timestampMs && topics.contains(entry.topicIdMsb(), entry.topicIdLsb());
-            return !reaches[0];
-        });
-        return reaches[0];
+        return segment.index()
+                .anyMatch(entry ->
+                        entry.maxTimestamp() >= timestampMs && topics.contains(entry.topicIdMsb(), entry.topicIdLsb()));
     }
 
     private long read(EntryView view, EntryView.Extent extent, long lsn, OrderedPass pass) throws IOException {
-        SegmentFile file = extent.segment().file();
-        if (!file.tryRetain()) {
-            throw extent.segment().deleted();
-        }
+        SegmentFile file = extent.segment().retainFile();
         try {
             return extent.segment().isSorted()
                     ? sorted.read(view, extent, lsn, pass)

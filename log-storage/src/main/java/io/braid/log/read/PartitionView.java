@@ -1,6 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.CorruptBatchException;
+import io.braid.log.disk.IoFunction;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchCursor;
@@ -98,16 +99,12 @@ public final class PartitionView implements ReadableRecords {
         this.oldestInMemory = index.oldestOffsetInMemory();
     }
 
-    /** A lookup in a view, retried if segments are rewritten or deleted concurrently. */
-    private interface Lookup<T> {
-        T at(PartitionView view) throws IOException;
-    }
-
-    private <T> T lookup(Lookup<T> lookup) throws IOException {
+    /** Runs a lookup, and retries it in a newer view if segments are rewritten or deleted concurrently. */
+    private <T> T lookup(IoFunction<PartitionView, T> lookup) throws IOException {
         PartitionView view = this;
         for (int i = 1; ; i++) {
             try {
-                return lookup.at(view);
+                return lookup.apply(view);
             } catch (SegmentDeletedException | ClosedChannelException e) {
                 if (i == MAX_ATTEMPTS) {
                     throw e;
@@ -130,12 +127,12 @@ public final class PartitionView implements ReadableRecords {
      * was taken. Fails if compaction may have removed one of their markers since: without the marker, a consumer would
      * skip the producer's committed batches.
      */
-    private <T> T lookupWithSameAborts(Lookup<T> lookup) throws IOException {
+    private <T> T lookupWithSameAborts(IoFunction<PartitionView, T> lookup) throws IOException {
         return lookup(view -> {
             if (view != this && view.index.compactedEnd() > firstAbortMarker) {
                 throw new SegmentDeletedException("aborted transactions were compacted after the view was taken");
             }
-            return lookup.at(view);
+            return lookup.apply(view);
         });
     }
 
@@ -641,15 +638,14 @@ public final class PartitionView implements ReadableRecords {
 
     private <T> T withFile(int ordinal, FileUse<T> use) throws IOException {
         Segment segment = segments.get(ordinal);
-        if (segment == null || !segment.file().tryRetain()) {
-            throw segment == null
-                    ? new SegmentDeletedException("segment " + ordinal + " was deleted")
-                    : segment.deleted();
+        if (segment == null) {
+            throw new SegmentDeletedException("segment " + ordinal + " was deleted");
         }
+        SegmentFile file = segment.retainFile();
         try {
-            return use.apply(segment, segment.file());
+            return use.apply(segment, file);
         } finally {
-            segment.file().release();
+            file.release();
         }
     }
 }

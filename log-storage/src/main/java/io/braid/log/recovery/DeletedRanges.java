@@ -36,11 +36,8 @@ public final class DeletedRanges {
     DeletedRanges(LogContext context) throws IOException {
         this.context = context;
         this.file = context.files().directory().resolve("deleted");
-        Optional<String> lsns = Files.exists(file)
-                ? CheckedProperties.read(file)
-                        .filter(read -> VERSION.equals(read.getProperty("version")))
-                        .map(read -> read.getProperty("lsns"))
-                : Optional.empty();
+        Map<String, String> read = CheckedProperties.readOrEmpty(file);
+        Optional<String> lsns = Optional.ofNullable(VERSION.equals(read.get("version")) ? read.get("lsns") : null);
         for (Matcher range = RANGE.matcher(lsns.orElse("")); range.find(); ) {
             ranges.put(Long.valueOf(range.group(1)), Long.valueOf(range.group(2)));
         }

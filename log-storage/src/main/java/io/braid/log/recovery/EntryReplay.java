@@ -114,9 +114,7 @@ final class EntryReplay {
                 boolean suspicious = more || step == EntryScanner.Step.INVALID || forcedMark > logPosition;
                 if (!sealed && !(suspicious && evidence.covers(logPosition))) {
                     if (more || step == EntryScanner.Step.INVALID) {
-                        context.events()
-                                .onUnsyncedTailLost(
-                                        context.shard(), nextLsn, scanner.position() - at, "no valid entry at " + at);
+                        context.onUnsyncedTailLost(nextLsn, scanner.position() - at, "no valid entry at " + at);
                     }
                     return true;
                 }

@@ -2,6 +2,7 @@ package io.braid.log.recovery;
 
 import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.FileStep;
+import io.braid.log.disk.IoTask;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryScanner;
@@ -299,11 +300,7 @@ public final class LogRecovery {
     }
 
     /** The step that loads one segment, to be run in ordinal order. */
-    private record LoadStep(int ordinal, Action action) {
-        interface Action {
-            void run() throws IOException;
-        }
-    }
+    private record LoadStep(int ordinal, IoTask action) {}
 
     /** Loads the segments that are or should be sealed, in log order. */
     private void loadSealed() throws IOException {
@@ -432,12 +429,8 @@ public final class LogRecovery {
         boolean ended = false;
         for (LogFiles.Unsealed next : unsealed) {
             if (ended) {
-                context.events()
-                        .onUnsyncedTailLost(
-                                context.shard(),
-                                replay.nextLsn(),
-                                Files.size(next.path()),
-                                "the log ended in an earlier file");
+                context.onUnsyncedTailLost(
+                        replay.nextLsn(), Files.size(next.path()), "the log ended in an earlier file");
                 continue;
             }
             long firstLsn = taken.isEmpty() && replay.nextLsn() < from.lsn()

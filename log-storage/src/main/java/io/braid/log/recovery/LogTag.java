@@ -40,15 +40,13 @@ public final class LogTag {
         for (SegmentPath segment : segments) {
             OptionalInt found = tagOf(files, segment);
             if (found.isPresent()) {
-                context.events()
-                        .onCorruption(
-                                context.shard(),
-                                0,
-                                0,
-                                files.properties(),
-                                0,
-                                "missing or corrupt; rewritten with the tag of the entries in "
-                                        + segment.path().getFileName());
+                context.onCorruption(
+                        0,
+                        0,
+                        files.properties(),
+                        0,
+                        "missing or corrupt; rewritten with the tag of the entries in "
+                                + segment.path().getFileName());
                 files.writeTag(context.shard(), found.getAsInt());
                 return found.getAsInt();
             }

@@ -16,7 +16,7 @@ final class LossReport {
 
     /** Reports corruption that caused no data loss. */
     void corruption(long fromLsn, long toLsn, Path file, long position, String reason) {
-        context.events().onCorruption(context.shard(), fromLsn, toLsn, file, position, reason);
+        context.onCorruption(fromLsn, toLsn, file, position, reason);
     }
 
     /** Reports flushed entries that are missing. */

@@ -71,21 +71,16 @@ final class SealedSegments {
                 Path file = files.directory().resolve(named.file());
                 Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
                 SegmentInfo info = read.orElse(named.info(clock.wallMs()));
+                IndexRepair.CorruptionListener corruption = corruption(named, file);
                 boolean usable = read.isPresent()
                         || IndexRepair.compacted(
-                                files, file, info, named.run(), segments.compacted(), logTag, corruption(named, file));
+                                files, file, info, named.run(), segments.compacted(), logTag, corruption);
                 if (!usable) {
-                    report.corruption(
-                            named.firstLsn(), named.endLsn(), file, 0, "a compacted segment holds no valid batch");
+                    corruption.found(0, "a compacted segment holds no valid batch");
                     continue;
                 }
                 if (Files.size(file) < info.endPosition()) {
-                    report.corruption(
-                            named.firstLsn(),
-                            named.endLsn(),
-                            file,
-                            Files.size(file),
-                            "a compacted segment is truncated");
+                    corruption.found(Files.size(file), "a compacted segment is truncated");
                 }
                 Segment segment = Segment.sealed(info, SegmentFile.sealed(files, file));
                 segments.compacted(segments.compacted().with(List.of(CompactedSet.Member.of(segment, named.run()))));
@@ -128,13 +123,11 @@ final class SealedSegments {
             if (!segment.file().isMissing()) {
                 continue;
             }
-            boolean[] live = {false};
-            segment.index().forEach(entry -> {
+            boolean live = segment.index().anyMatch(entry -> {
                 int row = tables.partitions.find(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
-                live[0] = row >= 0 && entry.lastOffset() >= tables.partitions.logStartOffset(row);
-                return !live[0];
+                return row >= 0 && entry.lastOffset() >= tables.partitions.logStartOffset(row);
             });
-            if (live[0]) {
+            if (live) {
                 String held = HeldBatches.describe(segment.index(), 0, Long.MAX_VALUE);
                 report.lost(
                         segment.firstLsn(),

@@ -1,6 +1,7 @@
 package io.braid.log.recovery;
 
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.IoFunction;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
@@ -17,33 +18,20 @@ import java.util.List;
  * or during crash recovery. LSNs only increase within a file, so these entries are always a suffix. Used once, by one
  * thread.
  */
-final class UnfinishedTruncations {
-    private static final long ANY_LSN = -1;
-
-    private final LogFiles files;
-    private final int logTag;
+record UnfinishedTruncations(LogFiles files, int logTag) {
 
     /** A segment file. {@code endLsn} is {@link Long#MAX_VALUE} if unknown. */
     private record Candidate(Path path, boolean sealed, long endLsn) {}
 
-    /** Returns a sealed segment's end LSN from its index, or {@link Long#MAX_VALUE} if it has no index. */
-    interface IndexedEnd {
-        long lsn(LogFiles.Sealed segment) throws IOException;
-    }
-
-    UnfinishedTruncations(LogFiles files, int logTag) {
-        this.files = files;
-        this.logTag = logTag;
-    }
-
-    void finish(IndexedEnd indexedEnd) throws IOException {
+    /** @param indexedEnd returns a sealed segment's end LSN from its index, or {@link Long#MAX_VALUE} if it has no index */
+    void finish(IoFunction<LogFiles.Sealed, Long> indexedEnd) throws IOException {
         List<Candidate> before = new ArrayList<>();
         long end = 0;
         for (LogFiles.Sealed sealed : files.sealedSegments()) {
             if (sealed.isRewritten()) {
                 continue;
             }
-            long endLsn = indexedEnd.lsn(sealed);
+            long endLsn = indexedEnd.apply(sealed);
             if (sealed.firstLsn() < end) {
                 cutBefore(sealed.path(), before);
             }
@@ -58,7 +46,7 @@ final class UnfinishedTruncations {
 
     private void cutBefore(Path path, List<Candidate> before) throws IOException {
         long toLsn = target(files, path, logTag);
-        if (toLsn == ANY_LSN) {
+        if (toLsn == EntryScanner.ANY_LSN) {
             return;
         }
         // A killed process may have left the entry in the page cache. Without it, a partial cut would look like a loss.
@@ -76,9 +64,9 @@ final class UnfinishedTruncations {
     private static long target(LogFiles files, Path path, int logTag) throws IOException {
         try (RangeReader reader = files.open(path)) {
             EntryScanner scanner = new EntryScanner(reader, logTag);
-            boolean truncation = scanner.next(ANY_LSN) == EntryScanner.Step.ENTRY
+            boolean truncation = scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
                     && EntryHeader.isTruncation(scanner.buffer(), scanner.header());
-            return truncation ? scanner.lsn() : ANY_LSN;
+            return truncation ? scanner.lsn() : EntryScanner.ANY_LSN;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.braid.log.remote;
 
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
@@ -32,8 +33,8 @@ final class CacheFile implements AutoCloseable {
         try {
             long position = (long) slot * ObjectFormat.BLOCK_BYTES;
             int size = data.remaining();
-            ObjectFormat.write(channel(), data, position);
-            ObjectFormat.write(channel(), ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES - size), position + size);
+            DurableFiles.write(channel(), data, position);
+            DurableFiles.write(channel(), ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES - size), position + size);
         } catch (IOException e) {
             throw new StoreException(
                     StoreException.Kind.UNAVAILABLE, "cannot write the cache of archived data: " + e, e);

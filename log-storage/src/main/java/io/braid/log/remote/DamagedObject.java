@@ -1,5 +1,6 @@
 package io.braid.log.remote;
 
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,8 @@ public record DamagedObject(ObjectStore store, ShardKeys keys, StoredObject stor
     /** Downloads the index file into a log's directory. Returns false if the index is lost. */
     public boolean downloadIndex(Path directory) throws IOException {
         ByteArrayOutputStream tail = new ByteArrayOutputStream();
-        boolean intact = succeeds(() -> ObjectFormat.downloadTail(store, keys.segment(stored.name()), stored, tail));
+        boolean intact = StoreException.succeeds(
+                () -> ObjectFormat.downloadTail(store, keys.segment(stored.name()), stored, tail));
         if (intact) {
             Files.write(indexFile(directory), tail.toByteArray());
         }
@@ -29,7 +31,7 @@ public record DamagedObject(ObjectStore store, ShardKeys keys, StoredObject stor
         BitSet holes = new BitSet();
         holes.set(0, stored.blocks());
         ObjectFormat.BlockSink sink = (block, data) -> {
-            ObjectFormat.write(file, data, (long) block * ObjectFormat.BLOCK_BYTES);
+            DurableFiles.write(file, data, (long) block * ObjectFormat.BLOCK_BYTES);
             holes.clear(block);
         };
         for (int next = 0; next < stored.blocks(); ) {
@@ -37,7 +39,8 @@ public record DamagedObject(ObjectStore store, ShardKeys keys, StoredObject stor
             int count = Math.min(ObjectFormat.REQUEST_BLOCKS, stored.blocks() - first);
             ByteBuffer rows =
                     tail.slice(stored.indexBytes() + first * ObjectFormat.ROW_BYTES, count * ObjectFormat.ROW_BYTES);
-            next = succeeds(() -> ObjectFormat.download(store, keys.segment(stored.name()), stored, first, rows, sink))
+            next = StoreException.succeeds(
+                            () -> ObjectFormat.download(store, keys.segment(stored.name()), stored, first, rows, sink))
                     ? first + count
                     : holes.nextSetBit(first) + 1;
         }
@@ -57,17 +60,5 @@ public record DamagedObject(ObjectStore store, ShardKeys keys, StoredObject stor
 
     private Path indexFile(Path directory) {
         return new ShardObjects(RemoteStorage.NONE, keys.shard(), directory).file(stored.name(), ".idx");
-    }
-
-    private static boolean succeeds(RemoteStorage.Request request) throws IOException {
-        try {
-            request.run();
-            return true;
-        } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
-            return false;
-        }
     }
 }

@@ -1,6 +1,8 @@
 package io.braid.log.remote;
 
 import com.github.luben.zstd.ZstdCompressCtx;
+import io.braid.log.disk.Checksums;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.store.TransferBuffer;
 import java.io.IOException;
@@ -38,7 +40,7 @@ public record IdenticalUpload(ShardObjects shard, RemoteObject object) {
     private boolean upload(Source source) throws IOException {
         StoredObject stored = object.stored();
         ByteBuffer tail = ByteBuffer.wrap(Files.readAllBytes(object.indexFile()));
-        if (ObjectFormat.crc(tail) != stored.tailCrc()) {
+        if (Checksums.of(tail) != stored.tailCrc()) {
             return false;
         }
         ByteBuffer table = tail.slice(stored.indexBytes(), stored.tailBytes() - stored.indexBytes());
@@ -46,13 +48,13 @@ public record IdenticalUpload(ShardObjects shard, RemoteObject object) {
         Path path = remote.scratchFile(remote.newName(0).toString());
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ObjectFormat.StoredBlockSink sink =
-                    (block, bytes) -> ObjectFormat.write(file, bytes, table.getLong(block * ObjectFormat.ROW_BYTES));
+                    (block, bytes) -> DurableFiles.write(file, bytes, table.getLong(block * ObjectFormat.ROW_BYTES));
             BitSet absent = copyMatching(source, table, sink);
             if (absent.intersects(object.health().damagedBlocks())) {
                 return false;
             }
             object.download(absent, sink);
-            ObjectFormat.write(file, tail, stored.tailPosition());
+            DurableFiles.write(file, tail, stored.tailPosition());
             RemoteWaits.await(remote.request(
                     () -> remote.store().put(object.key(), new ShardObjects.FileContent(path, stored.sizeBytes()))));
             object.health().onUploaded();
@@ -79,7 +81,7 @@ public record IdenticalUpload(ShardObjects shard, RemoteObject object) {
                     zstd.compress(frame.clear(), bytes);
                     bytes = frame.flip();
                 }
-                if (bytes.limit() == size && ObjectFormat.crc(bytes) == table.getInt(row + ObjectFormat.ROW_CRC)) {
+                if (bytes.limit() == size && Checksums.of(bytes) == table.getInt(row + ObjectFormat.ROW_CRC)) {
                     sink.accept(block, bytes);
                     absent.clear(block);
                 }

@@ -1,5 +1,6 @@
 package io.braid.log.remote;
 
+import io.braid.log.disk.Checksums;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.ReopeningReader;
 import io.braid.log.disk.SegmentStore;
@@ -54,7 +55,7 @@ public final class KeptBlocks implements Closeable {
     static ByteBuffer trailer(BitSet blocks, StoredObject object) {
         int length = (object.blocks() + Byte.SIZE - 1) / Byte.SIZE;
         ByteBuffer trailer = ByteBuffer.allocate(length + Integer.BYTES).put(0, blocks.toByteArray());
-        return trailer.putInt(length, ObjectFormat.crc(trailer.slice(0, length)));
+        return trailer.putInt(length, Checksums.of(trailer.slice(0, length)));
     }
 
     BitSet blocks() {

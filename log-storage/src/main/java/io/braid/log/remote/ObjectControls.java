@@ -1,5 +1,7 @@
 package io.braid.log.remote;
 
+import io.braid.log.disk.Checksums;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,16 +38,11 @@ public record ObjectControls(ShardObjects shard, RemoteObject object, long first
         BitSet blocks = new BitSet();
         blocks.set(0, ObjectFormat.blockOf(firstBatch) + 1);
         ByteBuffer head = ByteBuffer.allocate(blocks.length() * ObjectFormat.BLOCK_BYTES);
-        try {
-            object.download(blocks, (block, data) -> head.put(data));
-        } catch (StoreException e) {
-            if (e.concernsOneObject()) {
-                return;
-            }
-            throw e;
+        if (!StoreException.succeeds(() -> object.download(blocks, (block, data) -> head.put(data)))) {
+            return;
         }
-        head.putInt(2 * UNIT + size(), ObjectFormat.crc(head.slice(2 * UNIT, size())));
-        shard.create(file(), out -> ObjectFormat.write(out, head.slice(2 * UNIT, size() + Integer.BYTES), 0));
+        head.putInt(2 * UNIT + size(), Checksums.of(head.slice(2 * UNIT, size())));
+        shard.create(file(), out -> DurableFiles.write(out, head.slice(2 * UNIT, size() + Integer.BYTES), 0));
     }
 
     /** Returns the entries, or empty if their file is missing or corrupt. */
@@ -54,8 +51,7 @@ public record ObjectControls(ShardObjects shard, RemoteObject object, long first
             return Optional.of(List.of());
         }
         ByteBuffer bytes = ByteBuffer.wrap(Files.exists(file()) ? Files.readAllBytes(file()) : new byte[0]);
-        return bytes.limit() == size() + Integer.BYTES
-                        && bytes.getInt(size()) == ObjectFormat.crc(bytes.slice(0, size()))
+        return bytes.limit() == size() + Integer.BYTES && bytes.getInt(size()) == Checksums.of(bytes.slice(0, size()))
                 ? Optional.of(IntStream.range(0, size() / UNIT)
                         .mapToObj(i -> bytes.slice(i * UNIT, UNIT))
                         .toList())

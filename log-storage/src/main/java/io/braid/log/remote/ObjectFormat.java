@@ -2,6 +2,8 @@ package io.braid.log.remote;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
+import io.braid.log.disk.Checksums;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LocalFile;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
@@ -67,8 +69,8 @@ public final class ObjectFormat {
                 ByteBuffer data = buffer.bytes().limit((int) Math.min(BLOCK_BYTES, dataBytes - at));
                 segment.read(file, data.duplicate(), at);
                 ByteBuffer block = zstd.compress(frame.clear(), data.duplicate()) < data.limit() ? frame.flip() : data;
-                table.putLong(end).putInt(block.limit()).putInt(crc(block));
-                write(file, block, end);
+                table.putLong(end).putInt(block.limit()).putInt(Checksums.of(block));
+                DurableFiles.write(file, block, end);
                 end += block.limit();
             }
         }
@@ -86,12 +88,12 @@ public final class ObjectFormat {
             read(file, data, at, dataBytes + indexBytes);
             tail.update(data.duplicate());
             if (end < at) {
-                write(file, data, end);
+                DurableFiles.write(file, data, end);
             }
             end += data.limit();
         }
         tail.update(table.flip());
-        write(file, table.flip(), end);
+        DurableFiles.write(file, table.flip(), end);
         file.truncate(end + table.limit());
         return new StoredObject(name, file.size(), dataBytes, indexBytes, (int) tail.getValue());
     }
@@ -131,7 +133,7 @@ public final class ObjectFormat {
         for (int i = 0, at = 0; at < bytes.limit(); i++) {
             int size = rows.getInt(i * ROW_BYTES + ROW_SIZE);
             ByteBuffer block = bytes.slice(at, size);
-            if (crc(block) != rows.getInt(i * ROW_BYTES + ROW_CRC)) {
+            if (Checksums.of(block) != rows.getInt(i * ROW_BYTES + ROW_CRC)) {
                 throw damaged(key, "block " + (first + i) + " has a CRC mismatch");
             }
             if (size < object.blockBytes(first + i) && !(sink instanceof StoredBlockSink)) {
@@ -180,23 +182,11 @@ public final class ObjectFormat {
         return new StoreException(StoreException.Kind.DAMAGED, "object " + key + " is damaged: " + reason);
     }
 
-    static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
-    }
-
     /** Replaces the contents of a buffer with as much of a range as fits. */
     static void read(FileChannel file, ByteBuffer buffer, long position, long end) throws IOException {
         if (!LocalFile.read(file, buffer.clear().limit((int) Math.min(buffer.capacity(), end - position)), position)) {
             throw new EOFException("the file ends before position " + end);
         }
         buffer.flip();
-    }
-
-    static void write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
-        for (long at = position; bytes.hasRemaining(); ) {
-            at += file.write(bytes, at);
-        }
     }
 }

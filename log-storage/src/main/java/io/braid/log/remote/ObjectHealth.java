@@ -70,12 +70,7 @@ public final class ObjectHealth {
 
     /** Downloads the blocks that the replica keeps, and updates the damage if one is missing or corrupt. */
     public void verifyKeptBlocks() throws IOException {
-        try {
-            object.download(object.keptBlocks(), IGNORED);
-        } catch (StoreException e) {
-            if (!e.concernsOneObject()) {
-                throw e;
-            }
+        if (!StoreException.succeeds(() -> object.download(object.keptBlocks(), IGNORED))) {
             verify();
         }
     }

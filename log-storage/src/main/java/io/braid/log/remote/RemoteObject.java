@@ -1,5 +1,7 @@
 package io.braid.log.remote;
 
+import io.braid.log.disk.Checksums;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.ReopeningReader;
 import io.braid.log.disk.SegmentDeletedException;
@@ -95,7 +97,7 @@ public final class RemoteObject implements SegmentStore {
     /** Reads the entire index file and returns whether it matches the object. */
     public boolean hasIntactIndex() throws IOException {
         return Files.exists(indexFile())
-                && ObjectFormat.crc(ByteBuffer.wrap(Files.readAllBytes(indexFile()))) == stored.tailCrc();
+                && Checksums.of(ByteBuffer.wrap(Files.readAllBytes(indexFile()))) == stored.tailCrc();
     }
 
     /** Downloads the blocks {@code [first, end)} with one request. */
@@ -167,7 +169,7 @@ public final class RemoteObject implements SegmentStore {
 
     private void write(BitSet blocks, FileChannel file) throws IOException {
         ObjectFormat.BlockSink sink =
-                (block, data) -> ObjectFormat.write(file, data, (long) block * ObjectFormat.BLOCK_BYTES);
+                (block, data) -> DurableFiles.write(file, data, (long) block * ObjectFormat.BLOCK_BYTES);
         ByteBuffer buffer = ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES);
         for (int first = blocks.nextSetBit(0); first >= 0; ) {
             int end = first + 1;
@@ -179,7 +181,7 @@ public final class RemoteObject implements SegmentStore {
             }
             first = blocks.nextSetBit(end);
         }
-        ObjectFormat.write(file, KeptBlocks.trailer(blocks, stored), stored.dataBytes());
+        DurableFiles.write(file, KeptBlocks.trailer(blocks, stored), stored.dataBytes());
     }
 
     private void replace(KeptBlocks next) throws IOException {

@@ -1,6 +1,7 @@
 package io.braid.log.remote;
 
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.IoTask;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -54,11 +55,6 @@ public final class RemoteStorage implements AutoCloseable {
     public interface Pins {
         /** Recreates a shard's lost pins. Blocks. */
         void repair(ObjectStore store, ShardKeys keys) throws StoreException;
-    }
-
-    /** A call to the store. */
-    public interface Request {
-        void run() throws IOException;
     }
 
     /**
@@ -173,7 +169,7 @@ public final class RemoteStorage implements AutoCloseable {
     }
 
     /** Runs a request on another thread, so that the caller can stop waiting for it. */
-    public CompletableFuture<Void> request(Request request) {
+    public CompletableFuture<Void> request(IoTask request) {
         try {
             return CompletableFuture.runAsync(
                     () -> {

@@ -1,5 +1,6 @@
 package io.braid.log.remote;
 
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +23,6 @@ public final class RemoteWaits implements AutoCloseable {
         this.canceled = canceled;
     }
 
-    /** An operation that may wait for the store. */
-    public interface Operation<T> {
-        T run() throws IOException;
-    }
-
     /** Lets the current thread wait until it closes the result. A canceled wait throws {@link SegmentDeletedException}. */
     public static RemoteWaits allow(BooleanSupplier canceled) {
         RemoteWaits waits = new RemoteWaits(canceled);
@@ -35,10 +31,10 @@ public final class RemoteWaits implements AutoCloseable {
     }
 
     /** Like {@link #allow}, for one operation. */
-    public static <T> T during(BooleanSupplier canceled, Operation<T> operation) throws IOException {
+    public static <T> T during(BooleanSupplier canceled, IoSupplier<T> operation) throws IOException {
         RemoteWaits waits = allow(canceled);
         try (waits) {
-            return operation.run();
+            return operation.get();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.braid.log.remote;
 
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.store.ObjectStore;
 import java.io.IOException;
@@ -124,7 +125,7 @@ public final class ShardObjects {
                 ByteBuffer piece = ByteBuffer.allocate(ObjectFormat.BLOCK_BYTES);
                 for (long at = 0; at < stored.tailBytes(); at += piece.limit()) {
                     ObjectFormat.read(file, piece, stored.tailPosition() + at, stored.sizeBytes());
-                    ObjectFormat.write(index, piece, at);
+                    DurableFiles.write(index, piece, at);
                 }
             });
             return object;
@@ -146,11 +147,11 @@ public final class ShardObjects {
         }
     }
 
-    synchronized <T> T unlessClosed(RemoteWaits.Operation<T> operation) throws IOException {
+    synchronized <T> T unlessClosed(IoSupplier<T> operation) throws IOException {
         if (closed) {
             throw new SegmentDeletedException("the log of shard " + shard + " was closed");
         }
-        return operation.run();
+        return operation.get();
     }
 
     /** Deletes the files and cached blocks of all other objects. */

@@ -1,5 +1,6 @@
 package io.braid.log.rows;
 
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.state.WouldBlockException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,12 +14,6 @@ public final class RowCursor {
     private static final ThreadLocal<RowCursor> OF_THREAD = ThreadLocal.withInitial(() -> new RowCursor(THREAD_PAGES));
 
     private static final int UNTRACKED = 0;
-
-    /** A lookup in row files. */
-    @FunctionalInterface
-    public interface Lookup<T> {
-        T run() throws IOException;
-    }
 
     /** A direct-mapped cache, whose pages are allocated on first use. */
     private final Page[] pages;
@@ -58,12 +53,12 @@ public final class RowCursor {
      * @param nowNs a monotonic time
      * @throws WouldBlockException if it needs another page
      */
-    public static <T> T tracked(long nowNs, boolean mayBlock, Lookup<T> lookup) throws IOException {
+    public static <T> T tracked(long nowNs, boolean mayBlock, IoSupplier<T> lookup) throws IOException {
         RowCursor thread = ofThread();
         thread.trackedSecond = (int) TimeUnit.NANOSECONDS.toSeconds(nowNs) | 1;
         thread.mayBlock = mayBlock;
         try {
-            return lookup.run();
+            return lookup.get();
         } finally {
             thread.trackedSecond = UNTRACKED;
             thread.mayBlock = true;

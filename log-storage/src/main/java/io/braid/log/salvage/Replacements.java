@@ -294,12 +294,7 @@ final class Replacements implements AutoCloseable {
     private long endIn(int ordinal, PartitionKey key) throws IOException {
         return ordinal < 0
                 ? 0
-                : older(ordinal)
-                                .orElseThrow()
-                                .find(key.idMsb(), key.idLsb(), key.partition())
-                                .orElseThrow()
-                                .lastOffset()
-                        + 1;
+                : older(ordinal).orElseThrow().find(key).orElseThrow().lastOffset() + 1;
     }
 
     /**

@@ -162,7 +162,7 @@ public final class CompactedSet implements CompactedSegments {
     /** Returns a partition's directory entry in a segment, or empty if the segment was dropped as dead. */
     private static Optional<DirectoryEntry> entry(Member member, PartitionKey key) throws IOException {
         try {
-            return member.segment().index().find(key.idMsb(), key.idLsb(), key.partition());
+            return member.segment().index().find(key);
         } catch (SegmentDeletedException e) {
             return Optional.empty();
         } catch (ClosedChannelException e) {
@@ -236,13 +236,6 @@ public final class CompactedSet implements CompactedSegments {
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
         Segment segment = get(ordinal);
-        try {
-            return segment == null ? Optional.empty() : Optional.of(segment.index());
-        } catch (SegmentDeletedException e) {
-            if (segment.isDeleted()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return segment == null ? Optional.empty() : segment.indexUnlessDeleted();
     }
 }

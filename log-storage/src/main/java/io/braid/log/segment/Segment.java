@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * One file of the log. A segment is <em>active</em> while entries are appended, <em>rolled</em> when it is complete but
@@ -141,6 +142,18 @@ public final class Segment {
     }
 
     public SegmentFile file() {
+        return file;
+    }
+
+    /**
+     * Retains the file, which the caller must release.
+     *
+     * @throws SegmentDeletedException if the file is closed
+     */
+    public SegmentFile retainFile() throws SegmentDeletedException {
+        if (!file.tryRetain()) {
+            throw deleted();
+        }
         return file;
     }
 
@@ -288,6 +301,18 @@ public final class Segment {
         }
         RowCursor.requireBlocking();
         return openIndex();
+    }
+
+    /** Like {@link #index}, but returns empty if the segment was deleted, and not merely replaced or closed. */
+    Optional<SegmentIndex> indexUnlessDeleted() throws IOException {
+        try {
+            return Optional.of(index());
+        } catch (SegmentDeletedException e) {
+            if (deleted) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     private synchronized SegmentIndex openIndex() throws IOException {

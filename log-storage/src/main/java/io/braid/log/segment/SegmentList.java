@@ -110,17 +110,7 @@ public final class SegmentList implements SegmentIndexes {
     @Override
     public Optional<SegmentIndex> find(int ordinal) throws IOException {
         Segment segment = get(ordinal);
-        if (segment == null || !segment.isSealed()) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(segment.index());
-        } catch (SegmentDeletedException e) {
-            if (segment.isDeleted()) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return segment == null || !segment.isSealed() ? Optional.empty() : segment.indexUnlessDeleted();
     }
 
     @Override
@@ -131,10 +121,7 @@ public final class SegmentList implements SegmentIndexes {
         for (int i = segments.size() - 1; i >= 0; i--) {
             int older = segments.get(i).ordinal();
             Optional<SegmentIndex> index = segments.get(i).lastOrdinal() < ordinal ? find(older) : Optional.empty();
-            if (index.isPresent()
-                    && index.get()
-                            .find(key.idMsb(), key.idLsb(), key.partition())
-                            .isPresent()) {
+            if (index.isPresent() && index.get().find(key).isPresent()) {
                 return older;
             }
         }

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /** Reads and writes the manifest of a log. Stateless; blocks. */
@@ -31,13 +30,6 @@ public final class ManifestFile {
         if (!manifest.segments().isEmpty()) {
             files.upgradeVersion();
         }
-        Path path = files.manifest();
-        Path temporary = path.resolveSibling(path.getFileName() + LogFiles.TEMPORARY);
-        Files.writeString(temporary, manifest.text(), StandardCharsets.ISO_8859_1);
-        DurableFiles.force(temporary);
-        step.done();
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        step.done();
-        DurableFiles.force(files.directory());
+        DurableFiles.writeAtomically(files.manifest(), manifest.text(), step);
     }
 }

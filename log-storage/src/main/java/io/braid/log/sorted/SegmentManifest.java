@@ -1,17 +1,16 @@
 package io.braid.log.sorted;
 
+import io.braid.log.disk.Checksums;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.SegmentInfo;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.zip.CRC32C;
+import java.util.StringJoiner;
 
 /**
  * The list of valid sorted segments, stored in the text file {@code manifest} of a shard's log. Immutable. The file is
@@ -51,7 +50,6 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
     public static final int FIRST_COMPACTED = 1 << 30;
 
     private static final String VERSION = "version=";
-    private static final String CRC = "crc=";
     private static final String NEXT = "next=";
     private static final String GONE = "gone=";
     private static final String SORTED = "sorted=";
@@ -122,6 +120,11 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
 
         public boolean isCompacted() {
             return run != 0;
+        }
+
+        private String fields() {
+            return number + " " + run + " " + firstOrdinal + " " + lastOrdinal + " " + firstLsn + " " + endLsn + " "
+                    + bytes + " " + file;
         }
 
         /** Returns whether this segment covers an ordinal. */
@@ -200,37 +203,13 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
 
     /** Returns the file contents. */
     public String text() {
-        StringBuilder text = new StringBuilder(VERSION)
-                .append(segments.isEmpty() && lost.isEmpty() ? 1 : 2)
-                .append('\n')
-                .append(NEXT)
-                .append(next)
-                .append('\n')
-                .append(GONE)
-                .append(goneLsn)
-                .append('\n');
-        for (Sorted one : segments) {
-            text.append(SORTED)
-                    .append(String.format(
-                            Locale.ROOT,
-                            "%d %d %d %d %d %d %d %s",
-                            one.number,
-                            one.run,
-                            one.firstOrdinal,
-                            one.lastOrdinal,
-                            one.firstLsn,
-                            one.endLsn,
-                            one.bytes,
-                            one.file))
-                    .append('\n');
-        }
-        lost.forEach(range -> text.append(LOST)
-                .append(range.first)
-                .append(' ')
-                .append(range.last)
-                .append('\n'));
-        String listed = text.toString();
-        return listed + CRC + crc(listed) + '\n';
+        StringJoiner lines = new StringJoiner("\n", "", "\n");
+        lines.add(VERSION + (segments.isEmpty() && lost.isEmpty() ? 1 : 2));
+        lines.add(NEXT + next);
+        lines.add(GONE + goneLsn);
+        segments.forEach(one -> lines.add(SORTED + one.fields()));
+        lost.forEach(range -> lines.add(LOST + range.first + " " + range.last));
+        return Checksums.withCrcLine(lines.toString());
     }
 
     /** Returns whether the text has version 1, which does not list compacted segments. */
@@ -240,10 +219,8 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
 
     /** Parses the file contents. Returns empty if they are corrupt or have an unknown version. */
     public static Optional<SegmentManifest> parse(String text) {
-        int crcAt = text.lastIndexOf(CRC);
-        if (crcAt < 0
-                || !(isFirstVersion(text) || text.startsWith(VERSION + "2\n"))
-                || !text.substring(crcAt).equals(CRC + crc(text.substring(0, crcAt)) + "\n")) {
+        Optional<String> lines = Checksums.verifiedLines(text);
+        if (lines.isEmpty() || !(isFirstVersion(text) || text.startsWith(VERSION + "2\n"))) {
             return Optional.empty();
         }
         long next = 1;
@@ -251,7 +228,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
         List<Sorted> segments = new ArrayList<>();
         List<Lost> lost = new ArrayList<>();
         try {
-            for (String line : text.substring(0, crcAt).split("\n", -1)) {
+            for (String line : lines.get().split("\n", -1)) {
                 if (line.startsWith(NEXT)) {
                     next = Long.parseLong(line.substring(NEXT.length()));
                 } else if (line.startsWith(GONE)) {
@@ -304,11 +281,5 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
                 Long.parseLong(fields[3]),
                 Long.parseLong(fields[5]),
                 LogFiles.rewrittenName(firstLsn, first, number));
-    }
-
-    private static String crc(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
-        return String.format(Locale.ROOT, "%08x", crc.getValue());
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.log.sorted;
 
+import io.braid.log.disk.Checksums;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.protocol.records.BatchHeader;
@@ -149,7 +150,7 @@ final class SortedFormat {
                 .putInt(info.rewrite())
                 .putInt(run)
                 .putInt(0);
-        return header.putInt(crc(header.duplicate().flip())).flip();
+        return header.putInt(Checksums.of(header.duplicate().flip())).flip();
     }
 
     /** Returns the log tag in a file header, or empty if the header is corrupt. */
@@ -169,7 +170,8 @@ final class SortedFormat {
                 && version >= 1
                 && version <= VERSION
                 && header.getInt(at + LOG_TAG) == logTag
-                && header.getInt(at + HEADER_CRC) == crc(header.duplicate().limit(at + HEADER_CRC));
+                && header.getInt(at + HEADER_CRC)
+                        == Checksums.of(header.duplicate().limit(at + HEADER_CRC));
         if (!good) {
             return null;
         }
@@ -240,7 +242,8 @@ final class SortedFormat {
     }
 
     static int startCrc(ByteBuffer batch, int at) {
-        return crc(batch.duplicate().limit(at + BatchHeader.CRC_COVERED_FROM).position(at));
+        return Checksums.of(
+                batch.duplicate().limit(at + BatchHeader.CRC_COVERED_FROM).position(at));
     }
 
     static ByteBuffer footer(long indexPosition, long indexBytes, int logTag) {
@@ -253,21 +256,15 @@ final class SortedFormat {
                 .putInt(logTag)
                 .putLong(FOOTER_BYTES - Long.BYTES, MAGIC)
                 .clear();
-        return footer.putInt(0, crc(footer.duplicate().position(Integer.BYTES)));
+        return footer.putInt(0, Checksums.of(footer.duplicate().position(Integer.BYTES)));
     }
 
     /** Returns the position and length of the index, or null if the footer is corrupt or absent. */
     static long[] index(ByteBuffer footer) {
         boolean good = footer.getLong(FOOTER_BYTES - Long.BYTES) == MAGIC
                 && footer.getShort(4) == VERSION
-                && footer.getInt(0) == crc(footer.duplicate().position(Integer.BYTES));
+                && footer.getInt(0) == Checksums.of(footer.duplicate().position(Integer.BYTES));
         return good ? new long[] {footer.getLong(8), footer.getLong(16)} : null;
-    }
-
-    private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     private static int crc(ByteBuffer sectionHeader, ByteBuffer table) {

@@ -1,7 +1,6 @@
 package io.braid.log.state;
 
 import io.braid.log.disk.CachedPages;
-import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
@@ -16,22 +15,26 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /** Stores runs in a directory, in files that are named by a prefix and a random id. Thread-safe; blocks. */
-public final class RunFiles implements RunStore {
+public record RunFiles(
+        Path directory,
+        String prefix,
+        RandomGenerator random,
+        BiConsumer<Path, String> onCorrupt,
+        CachedReads cachedReads)
+        implements RunStore {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-    private final Path directory;
-    private final String prefix;
-    private final RandomGenerator random;
-    private final BiConsumer<Path, String> onCorrupt;
-    private final Optional<DiskDriver> driver;
+    /** Opens a file for reads that never wait for the disk. */
+    public interface CachedReads {
+        CachedPages open(Path file) throws IOException;
+    }
 
     /**
      * Creates a store.
@@ -39,25 +42,12 @@ public final class RunFiles implements RunStore {
      * @param onCorrupt receives each corrupt file and the reason, on the thread that read it
      */
     public RunFiles(Path directory, String prefix, RandomGenerator random, BiConsumer<Path, String> onCorrupt) {
-        this(directory, prefix, random, onCorrupt, Optional.empty());
-    }
-
-    private RunFiles(
-            Path directory,
-            String prefix,
-            RandomGenerator random,
-            BiConsumer<Path, String> onCorrupt,
-            Optional<DiskDriver> driver) {
-        this.directory = directory;
-        this.prefix = prefix;
-        this.random = random;
-        this.onCorrupt = onCorrupt;
-        this.driver = driver;
+        this(directory, prefix, random, onCorrupt, file -> CachedPages.NONE);
     }
 
     /** Returns an equal store that supports {@link #openCached}. */
-    public RunFiles withCachedReads(DiskDriver disk) {
-        return new RunFiles(directory, prefix, random, onCorrupt, Optional.of(disk));
+    public RunFiles withCachedReads(CachedReads reads) {
+        return new RunFiles(directory, prefix, random, onCorrupt, reads);
     }
 
     public Path file(long id) {
@@ -88,7 +78,7 @@ public final class RunFiles implements RunStore {
 
     @Override
     public CachedPages openCached(long id) throws IOException {
-        return driver.isEmpty() ? CachedPages.NONE : driver.get().openCached(file(id));
+        return cachedReads.open(file(id));
     }
 
     @Override

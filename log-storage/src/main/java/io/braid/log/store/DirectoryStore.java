@@ -1,9 +1,9 @@
 package io.braid.log.store;
 
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.store.StoreException.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -58,7 +58,7 @@ public final class DirectoryStore implements ObjectStore {
                 Files.deleteIfExists(upload);
             }
             for (Path entry = file; !entry.equals(root); entry = entry.getParent()) {
-                fsync(entry.getParent());
+                DurableFiles.force(entry.getParent());
             }
         } catch (IOException e) {
             throw failure("write", key, e);
@@ -240,18 +240,12 @@ public final class DirectoryStore implements ObjectStore {
 
     private void fsyncAndPrune(Path directory) throws IOException {
         try {
-            fsync(directory);
+            DurableFiles.force(directory);
             for (Path empty = directory; !empty.equals(root); empty = empty.getParent()) {
                 Files.delete(empty);
             }
         } catch (DirectoryNotEmptyException | NoSuchFileException e) {
             // The directory is in use, or another deletion removed it.
-        }
-    }
-
-    private static void fsync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
         }
     }
 

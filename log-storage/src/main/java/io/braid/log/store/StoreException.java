@@ -1,5 +1,6 @@
 package io.braid.log.store;
 
+import io.braid.log.disk.IoTask;
 import java.io.IOException;
 
 /** A failed request to an object store. It says nothing about the health of the local disks. */
@@ -50,6 +51,21 @@ public final class StoreException extends IOException {
     public void rethrowOutage() throws StoreException {
         if (!concernsOneObject()) {
             throw this;
+        }
+    }
+
+    /**
+     * Runs requests for one object, and returns false if that object is missing or damaged.
+     *
+     * @throws StoreException if a request fails for another reason
+     */
+    public static boolean succeeds(IoTask requests) throws IOException {
+        try {
+            requests.run();
+            return true;
+        } catch (StoreException e) {
+            e.rethrowOutage();
+            return false;
         }
     }
 

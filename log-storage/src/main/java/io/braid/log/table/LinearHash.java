@@ -2,24 +2,19 @@ package io.braid.log.table;
 
 import io.braid.log.rows.RowChunks;
 import io.braid.log.rows.RowView;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A hash table of row numbers that grows one bucket at a time (linear hashing, Litwin 1980), so that no insertion has
  * to rehash millions of rows. The rows of a bucket are chained through one of their fields. Owned by the shard thread.
  */
 final class LinearHash {
-    /** Provides access to the hashed rows. */
-    interface Rows {
-        int hash(int row);
-
-        int next(int row);
-
-        void setNext(int row, int next);
-    }
 
     private static final int NONE = -1;
 
-    private final Rows rows;
+    private final RowChunks rows;
+    private final int nextField;
+    private final IntUnaryOperator hashOfRow;
     private final int load;
     /** The first row of each bucket, stored as the row number plus one so that a zeroed bucket is empty. */
     private final RowChunks heads = new RowChunks(Integer.BYTES);
@@ -28,9 +23,16 @@ final class LinearHash {
     private int mask;
     private int size;
 
-    /** @param load the average number of rows per bucket */
-    LinearHash(Rows rows, int load) {
+    /**
+     * Creates an empty table.
+     *
+     * @param nextField the field that links a row to the next one in its bucket
+     * @param load the average number of rows per bucket
+     */
+    LinearHash(RowChunks rows, int nextField, IntUnaryOperator hashOfRow, int load) {
         this.rows = rows;
+        this.nextField = nextField;
+        this.hashOfRow = hashOfRow;
         this.load = load;
         heads.ensure(1);
     }
@@ -41,8 +43,8 @@ final class LinearHash {
     }
 
     void add(int row) {
-        int bucket = bucket(rows.hash(row));
-        rows.setNext(row, head(bucket));
+        int bucket = bucket(hashOfRow.applyAsInt(row));
+        rows.setInt(row, nextField, head(bucket));
         setHead(bucket, row);
         size++;
         if (size / load >= buckets) {
@@ -51,18 +53,18 @@ final class LinearHash {
     }
 
     void remove(int row) {
-        int bucket = bucket(rows.hash(row));
-        int next = rows.next(row);
+        int bucket = bucket(hashOfRow.applyAsInt(row));
+        int next = rows.getInt(row, nextField);
         size--;
         if (head(bucket) == row) {
             setHead(bucket, next);
             return;
         }
         int before = head(bucket);
-        while (rows.next(before) != row) {
-            before = rows.next(before);
+        while (rows.getInt(before, nextField) != row) {
+            before = rows.getInt(before, nextField);
         }
-        rows.setNext(before, next);
+        rows.setInt(before, nextField, next);
     }
 
     private void split() {
@@ -74,12 +76,12 @@ final class LinearHash {
         int stay = NONE;
         int move = NONE;
         while (row != NONE) {
-            int next = rows.next(row);
-            if ((rows.hash(row) & mask) == added) {
-                rows.setNext(row, move);
+            int next = rows.getInt(row, nextField);
+            if ((hashOfRow.applyAsInt(row) & mask) == added) {
+                rows.setInt(row, nextField, move);
                 move = row;
             } else {
-                rows.setNext(row, stay);
+                rows.setInt(row, nextField, stay);
                 stay = row;
             }
             row = next;
@@ -111,16 +113,7 @@ final class LinearHash {
     }
 
     /** The heads of the bucket chains. Immutable and thread-safe. */
-    static final class Buckets {
-        private final RowView heads;
-        private final int count;
-        private final int mask;
-
-        private Buckets(RowView heads, int count, int mask) {
-            this.heads = heads;
-            this.count = count;
-            this.mask = mask;
-        }
+    record Buckets(RowView heads, int count, int mask) {
 
         /** See {@link LinearHash#first}. */
         int first(int hash) {

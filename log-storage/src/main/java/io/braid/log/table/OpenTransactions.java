@@ -39,7 +39,7 @@ final class OpenTransactions {
     private static final int KEPT_ROWS = 1024;
 
     private RowChunks rows = new RowChunks(BYTES);
-    private LinearHash byBoth = new LinearHash(new Links(), 1);
+    private LinearHash byBoth = newByBoth();
     private final Int2IntHashMap firstOfPartition = new Int2IntHashMap(NONE);
     private final Long2LongHashMap firstOfProducer = new Long2LongHashMap(NONE);
     private int size;
@@ -154,7 +154,7 @@ final class OpenTransactions {
         size--;
         if (size == 0 && limit > KEPT_ROWS) {
             rows = new RowChunks(BYTES);
-            byBoth = new LinearHash(new Links(), 1);
+            byBoth = newByBoth();
             firstOfPartition.clear();
             firstOfPartition.compact();
             limit = 0;
@@ -235,20 +235,7 @@ final class OpenTransactions {
         return (int) (hash ^ (hash >>> 32));
     }
 
-    private final class Links implements LinearHash.Rows {
-        @Override
-        public int hash(int row) {
-            return OpenTransactions.hash(partition(row), producerId(row));
-        }
-
-        @Override
-        public int next(int row) {
-            return rows.getInt(row, HASH_NEXT);
-        }
-
-        @Override
-        public void setNext(int row, int next) {
-            rows.setInt(row, HASH_NEXT, next);
-        }
+    private LinearHash newByBoth() {
+        return new LinearHash(rows, HASH_NEXT, row -> hash(partition(row), producerId(row)), 1);
     }
 }

@@ -51,10 +51,10 @@ public final class PartitionTable {
     /** Null if the table has no runs and caches all partitions. */
     private final RowLoader loader;
 
-    private LinearHash byPartition = new LinearHash(new PartitionLinks(), 1);
+    private LinearHash byPartition = newByPartition();
 
     /** Holds the first row of each topic. */
-    private LinearHash byTopic = new LinearHash(new TopicLinks(), 4);
+    private LinearHash byTopic = newByTopic();
 
     private Generations generations = Generations.FIRST;
     private SizeChanges sizeChanges = new SizeChanges(false);
@@ -231,8 +231,8 @@ public final class PartitionTable {
         rows.truncate(limit);
         copies.truncate(limit);
         streams.truncate(limit);
-        byPartition = new LinearHash(new PartitionLinks(), 1);
-        byTopic = new LinearHash(new TopicLinks(), 4);
+        byPartition = newByPartition();
+        byTopic = newByTopic();
         forEachCached(this::link);
     }
 
@@ -529,39 +529,12 @@ public final class PartitionTable {
     }
 
     /** The bucket chains of the partition hash table. */
-    private final class PartitionLinks implements LinearHash.Rows {
-        @Override
-        public int hash(int row) {
-            return PartitionTable.hash(
-                    rows.getLong(row, ID_MSB), rows.getLong(row, ID_LSB), rows.getInt(row, PARTITION));
-        }
-
-        @Override
-        public int next(int row) {
-            return rows.getInt(row, HASH_NEXT);
-        }
-
-        @Override
-        public void setNext(int row, int next) {
-            rows.setInt(row, HASH_NEXT, next);
-        }
+    private LinearHash newByPartition() {
+        return new LinearHash(rows, HASH_NEXT, row -> hash(topicIdMsb(row), topicIdLsb(row), partition(row)), 1);
     }
 
     /** The bucket chains of the topic hash table. */
-    private final class TopicLinks implements LinearHash.Rows {
-        @Override
-        public int hash(int row) {
-            return PartitionTable.hash(rows.getLong(row, ID_MSB), rows.getLong(row, ID_LSB), 0);
-        }
-
-        @Override
-        public int next(int row) {
-            return rows.getInt(row, TOPIC_HASH_NEXT);
-        }
-
-        @Override
-        public void setNext(int row, int next) {
-            rows.setInt(row, TOPIC_HASH_NEXT, next);
-        }
+    private LinearHash newByTopic() {
+        return new LinearHash(rows, TOPIC_HASH_NEXT, row -> hash(topicIdMsb(row), topicIdLsb(row), 0), 4);
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.log.write;
 
+import io.braid.log.disk.Checksums;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /**
  * A 16-byte file that records how far a log has been flushed. Recovery uses it to distinguish corruption from an
@@ -67,9 +67,7 @@ public final class FlushMark implements AutoCloseable {
     }
 
     private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate().clear().limit(Long.BYTES));
-        return (int) crc.getValue();
+        return Checksums.of(bytes.slice(0, Long.BYTES));
     }
 
     @Override

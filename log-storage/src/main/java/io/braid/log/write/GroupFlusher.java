@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Fsyncs a log's files. The shard thread reports appends and new files, and any thread may flush. Callers that arrive
@@ -18,7 +19,9 @@ import java.util.List;
 public final class GroupFlusher implements LogFlusher {
     private final int shard;
     private final LogListener events;
-    private final FailureSink failures;
+    /** Receives I/O errors that make the directory unusable. */
+    private final Consumer<Throwable> failures;
+
     private final FlushMark mark;
     private final NodeClock clock;
     private final Object forcing = new Object();
@@ -36,11 +39,6 @@ public final class GroupFlusher implements LogFlusher {
     private volatile long flushedPosition;
     private volatile IOException failure;
 
-    /** Receives I/O errors that make the directory unusable. */
-    public interface FailureSink {
-        void onFailed(Throwable cause);
-    }
-
     /** A file with bytes that may not be on disk. */
     private static final class Dirty {
         final SegmentFile file;
@@ -51,7 +49,7 @@ public final class GroupFlusher implements LogFlusher {
         }
     }
 
-    public GroupFlusher(int shard, LogListener events, FailureSink failures, Path markFile, NodeClock clock) {
+    public GroupFlusher(int shard, LogListener events, Consumer<Throwable> failures, Path markFile, NodeClock clock) {
         this.shard = shard;
         this.events = events;
         this.failures = failures;
@@ -146,7 +144,7 @@ public final class GroupFlusher implements LogFlusher {
                 mark.update(logPosition);
             } catch (IOException | RuntimeException e) {
                 failure = e instanceof IOException io ? io : new IOException(e);
-                failures.onFailed(failure);
+                failures.accept(failure);
                 throw failure;
             }
             events.onFlushed(shard, bytes - flushedBytes, clock.nowNs() - started);

@@ -121,41 +121,30 @@ public final class SegmentWriter implements AutoCloseable {
      */
     public long append(EntryBatch entries, int logTag, long forced) throws IOException {
         encodeHeaders(entries, logTag, forced);
-        return writeDocument(entries.bytes(), new Content() {
-            @Override
-            public void copy(long start) throws IOException {
-                SegmentWriter.this.copy(entries, start);
-            }
-
-            @Override
-            public void writeAt(long start) throws IOException {
-                SegmentWriter.this.writeAt(entries, start);
+        return writeDocument(entries.bytes(), (start, copies) -> {
+            if (copies) {
+                copy(entries, start);
+            } else {
+                writeAt(entries, start);
             }
         });
     }
 
     /** Like {@link #append(EntryBatch, int, long)}, for a document of already encoded entries. */
     public long append(ReplicatedRun run, int number) throws IOException {
-        return writeDocument(run.documentBytes(number), new Content() {
-            @Override
-            public void copy(long start) throws IOException {
-                SegmentWriter.this.copy(run, number, start);
-            }
-
-            @Override
-            public void writeAt(long start) throws IOException {
-                SegmentWriter.this.writeAt(run, number, start);
+        return writeDocument(run.documentBytes(number), (start, copies) -> {
+            if (copies) {
+                copy(run, number, start);
+            } else {
+                writeAt(run, number, start);
             }
         });
     }
 
     /** The content of a document. */
     private interface Content {
-        /** Copies the content into the open document. */
-        void copy(long start) throws IOException;
-
-        /** Writes the content at a position in the file. */
-        void writeAt(long start) throws IOException;
+        /** @param copies whether to copy the bytes into the mapping, instead of writing them to the file */
+        void write(long start, boolean copies) throws IOException;
     }
 
     private long writeDocument(long size, Content content) throws IOException {
@@ -167,11 +156,7 @@ public final class SegmentWriter implements AutoCloseable {
         long start = queue.begin();
         boolean complete = false;
         try {
-            if (size < WRITE_FROM_BYTES) {
-                content.copy(start);
-            } else {
-                content.writeAt(start);
-            }
+            content.write(start, size < WRITE_FROM_BYTES);
             complete = true;
         } catch (RuntimeException e) {
             throw new IOException("append failed", e);

@@ -3,6 +3,7 @@ package io.braid.log.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.state.WouldBlockException;
 import java.io.IOException;
@@ -90,7 +91,7 @@ class RowFileTest {
             write(file, 1, 0, 2000);
             try (RowFile read = open(file)) {
                 Section longs = read.requiredSection(3, Long.BYTES);
-                IntFunction<RowCursor.Lookup<Long>> row = number -> () -> {
+                IntFunction<IoSupplier<Long>> row = number -> () -> {
                     RowCursor cursor = new RowCursor();
                     return cursor.row(read, longs, number).getLong();
                 };
@@ -103,7 +104,7 @@ class RowFileTest {
                         .isInstanceOf(WouldBlockException.class);
                 assertThatThrownBy(() -> RowCursor.tracked(laterNs, false, row.apply(1)))
                         .isInstanceOf(WouldBlockException.class);
-                assertThat(row.apply(1999).run()).isEqualTo(5997);
+                assertThat(row.apply(1999).get()).isEqualTo(5997);
             }
         }
     }
