@@ -13,29 +13,11 @@ import java.util.Optional;
  * The state of an open log that the shard thread consults to schedule background work. Owned by the shard thread,
  * except for {@link #committedLsn}.
  */
-final class LogState implements MergeableLog {
-    private final ActiveSegmentManager tail;
-    private final EntryApplier applier;
-    private final LogViews views;
-    private final LogAppender appender;
-
-    LogState(ActiveSegmentManager tail, EntryApplier applier, LogViews views, LogAppender appender) {
-        this.tail = tail;
-        this.applier = applier;
-        this.views = views;
-        this.appender = appender;
-    }
-
-    ActiveSegmentManager tail() {
-        return tail;
-    }
+record LogState(ActiveSegmentManager tail, EntryApplier applier, LogViews views, LogAppender appender)
+        implements MergeableLog {
 
     LogTables tables() {
         return applier.tables();
-    }
-
-    LogViews views() {
-        return views;
     }
 
     @Override

@@ -34,8 +34,6 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /**
  * Schedules a log's background work. Each kind of task has a <em>lane</em>, which runs one task at a time. The kinds
@@ -161,13 +159,13 @@ final class MaintenanceLanes {
     }
 
     /** Delivers the results of finished tasks on the shard thread. */
-    void takeResults(BiConsumer<Segment, SegmentInfo> onSealed, Consumer<List<Segment>> onDeleted) {
+    void takeResults() {
         for (Sealed done = sealed.poll(); done != null; done = sealed.poll()) {
-            onSealed.accept(done.segment(), done.info());
+            onSealed(done.segment(), done.info());
             reclaim.onUnblocked();
         }
         for (List<Segment> removed = dead.poll(); removed != null; removed = dead.poll()) {
-            onDeleted.accept(removed);
+            onDeleted(removed);
             directory.pollSpace();
         }
         if (checkpoints.takeResults() || searchAgain) {
@@ -177,6 +175,17 @@ final class MaintenanceLanes {
         if (!housekeepingInFlight || stopped) {
             merger.takeResults();
         }
+    }
+
+    private void onSealed(Segment segment, SegmentInfo info) {
+        segment.seal(info);
+        log.views().invalidate();
+    }
+
+    /** Removes deleted segments from the log. Runs on the shard thread. */
+    void onDeleted(List<Segment> removed) {
+        log.segments().remove(removed);
+        log.views().invalidate();
     }
 
     /** Returns the most urgent due task whose lane is free. */
@@ -383,21 +392,21 @@ final class MaintenanceLanes {
     }
 
     /** Seals all segments and writes a checkpoint on the calling thread, for a clean shutdown. */
-    void finish(BiConsumer<Segment, SegmentInfo> onSealed) throws IOException {
+    void finish() throws IOException {
         synchronized (housekeeping) {
             if (log.nextLsn() == 0) {
                 return;
             }
             flusher.flush();
             try {
-                sealAll(onSealed);
+                sealAll();
             } catch (CorruptIndexException e) {
                 for (Segment segment : log.segments().all()) {
                     if (segment.indexHealth() == Segment.IndexHealth.CORRUPT) {
                         repairIndex(segment, log.segments(), log.tail().logTag());
                     }
                 }
-                sealAll(onSealed);
+                sealAll();
             }
             merger.finish(!pins.isPinned());
             files.removeQueues();
@@ -405,13 +414,11 @@ final class MaintenanceLanes {
         }
     }
 
-    private void sealAll(BiConsumer<Segment, SegmentInfo> onSealed) throws IOException {
+    private void sealAll() throws IOException {
         for (Segment segment : log.segments().all()) {
             if (segment.inMemory() != null) {
-                onSealed.accept(
-                        segment,
-                        writeIndex(
-                                segment, log.segments().list(), context.clock().wallMs()));
+                long nowMs = context.clock().wallMs();
+                onSealed(segment, writeIndex(segment, log.segments().list(), nowMs));
             }
         }
     }

@@ -10,16 +10,12 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.LogWitness;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.AppliedEntries;
-import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryBatch;
-import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.erase.LogErasure;
 import io.braid.log.files.LogContext;
-import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.PartitionKey;
-import io.braid.log.index.SegmentInfo;
 import io.braid.log.keys.KeyIndex;
 import io.braid.log.keys.KeyIndexPolicy;
 import io.braid.log.keys.KeySnapshot;
@@ -398,7 +394,7 @@ public final class SharedLog implements AutoCloseable {
         if (!lifecycle.isOpen() || tables.hasFailed()) {
             return Optional.empty();
         }
-        maintenance.takeResults(this::onSealed, this::onDeleted);
+        maintenance.takeResults();
         compaction.installSegments();
         if (tail.mustRetire(nowMs)) {
             rollActive();
@@ -450,16 +446,6 @@ public final class SharedLog implements AutoCloseable {
         if (beforeMs >= firstPollMs) {
             tables.producers.expireBefore(beforeMs);
         }
-    }
-
-    private void onSealed(Segment segment, SegmentInfo info) {
-        segment.seal(info);
-        views.invalidate();
-    }
-
-    private void onDeleted(List<Segment> dead) {
-        segments.remove(dead);
-        views.invalidate();
     }
 
     /** Returns the log's archive. A truncation may replace the object. */
@@ -554,7 +540,7 @@ public final class SharedLog implements AutoCloseable {
         erasure.onTruncating(lsn);
         maintenance.stop();
         compaction.stop();
-        maintenance.takeResults(this::onSealed, this::onDeleted);
+        maintenance.takeResults();
         compaction.installSegments();
         EntryBatch entry = new EntryBatch();
         entry.addTruncation(Math.max(0, tables.epochs.latestEpoch()));
@@ -593,7 +579,7 @@ public final class SharedLog implements AutoCloseable {
         appender.write(entry);
         flusher.flushNow();
         if (cut.firstLsn() == lsn) {
-            onDeleted(List.of(cut));
+            maintenance.onDeleted(List.of(cut));
             cut.delete();
         }
         maintenance.restart();
@@ -652,13 +638,13 @@ public final class SharedLog implements AutoCloseable {
         keyIndex.close(!lifecycle.hasFailed());
         maintenance.stop();
         compaction.stop();
-        maintenance.takeResults(this::onSealed, this::onDeleted);
+        maintenance.takeResults();
         compaction.installSegments();
         try {
             appender.rollActive();
             if (!lifecycle.hasFailed() && !tables.hasFailed()) {
                 compaction.changes().finish();
-                maintenance.finish(this::onSealed);
+                maintenance.finish();
             }
         } finally {
             archive.stop();
@@ -678,10 +664,6 @@ public final class SharedLog implements AutoCloseable {
 
     SegmentSet segments() {
         return segments;
-    }
-
-    IndexSnapshot index() {
-        return views.index();
     }
 
     long flushedPosition() {

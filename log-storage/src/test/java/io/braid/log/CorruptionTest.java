@@ -363,6 +363,7 @@ class CorruptionTest {
     /** Returns the position in the active file of the batch with an offset. */
     private static long position(LogFixture log, long offset) throws IOException {
         return log.log
+                .contents()
                 .index()
                 .of(log.log.partitions(), log.row(0))
                 .floor(offset)

@@ -98,9 +98,7 @@ final class LocalCopies extends ArchiveJob {
                     keep(archive, entry, partitions, nowMs);
                 }
             } catch (StoreException e) {
-                if (!e.concernsOneObject()) {
-                    throw e;
-                }
+                e.rethrowOutage();
                 damage = e;
             }
         }

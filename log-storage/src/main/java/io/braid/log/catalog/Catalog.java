@@ -122,9 +122,7 @@ public record Catalog(
             try {
                 return Optional.of(load(store, keys, name));
             } catch (StoreException e) {
-                if (!e.concernsOneObject()) {
-                    throw e;
-                }
+                e.rethrowOutage();
             }
         }
         return Optional.empty();

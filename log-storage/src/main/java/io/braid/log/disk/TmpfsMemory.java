@@ -11,14 +11,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Optional;
 
-/** Stores each region of shared memory as a file in a tmpfs, which other users may also write to. Stateless. */
-public final class TmpfsMemory implements SharedMemory {
-    private final Path directory;
-
-    /** Uses a directory without checking its file system. */
-    public TmpfsMemory(Path directory) {
-        this.directory = directory;
-    }
+/** Stores each region of shared memory as a file in a tmpfs, which other users may also write to. Only {@link #in} checks the
+ * file system. Stateless. */
+public record TmpfsMemory(Path directory) implements SharedMemory {
 
     /** Returns the memory in a directory, or {@link #NONE} unless that is a tmpfs. A disk could lose recent changes. */
     public static SharedMemory in(Path directory) {

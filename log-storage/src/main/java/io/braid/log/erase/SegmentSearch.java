@@ -57,9 +57,8 @@ final class SegmentSearch implements AutoCloseable {
         unreadable = view.segments().hasLost(segment.ordinal()) ? new IOException(CORRUPT) : null;
         segment.index().forEach(entry -> {
             budget.spend(ENTRY_BYTES);
-            PartitionKey partition = entry.key();
-            found |= topics.isErased(partition);
-            Uuid topicId = new Uuid(entry.topicIdMsb(), entry.topicIdLsb());
+            found |= topics.isErased(entry.key());
+            Uuid topicId = entry.key().topicId();
             long endOffset = found ? 0 : eraser.erased().endOffset(topicId, entry.partition());
             if (entry.firstOffset() < endOffset) {
                 search(new SegmentSlice(segment, entry, 0), topicId, endOffset);
@@ -98,16 +97,16 @@ final class SegmentSearch implements AutoCloseable {
     }
 
     private void search(SegmentSlice slice, Uuid topicId, long endOffset) throws IOException {
-        readers.forEachBatch(slice, (row, lsn, baseOffset, offsets, position, size) -> {
-            if (!found && baseOffset < endOffset) {
-                budget.spend(size);
-                ByteBuffer batch = readers.read(slice.segment(), row, baseOffset, position, size);
+        readers.forEachBatch(slice, (row, at) -> {
+            if (!found && at.baseOffset() < endOffset) {
+                budget.spend(at.sizeBytes());
+                ByteBuffer batch = readers.read(slice.segment(), at);
                 try {
                     found = eraser.erase(topicId, slice.entry().partition(), batch)
                             .isPresent();
                 } catch (IOException e) {
                     unreadable = new IOException(
-                            "the batch at offset " + baseOffset + " of topic id "
+                            "the batch at offset " + at.baseOffset() + " of topic id "
                                     + topicId + " is unreadable: "
                                     + e.getMessage(),
                             e);

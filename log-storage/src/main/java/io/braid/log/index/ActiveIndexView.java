@@ -6,8 +6,10 @@ import io.braid.log.rows.RowView;
  * An immutable view of the rows that an {@link ActiveIndex} had when the view was taken. Row numbers increase along a
  * partition's chain from oldest to newest; a {@code head} parameter is the partition's newest row to consider.
  * Thread-safe; never blocks.
+ *
+ * @param marks the marks for finding entries by LSN
  */
-public final class ActiveIndexView {
+public record ActiveIndexView(int segment, RowView fields, int rows, LsnMarks marks, long skippedBytes) {
     /** A predicate that is false for a partition's older rows and true for its newer rows. */
     interface RowTest {
         boolean holds(ActiveIndexView view, int row, long argument);
@@ -15,45 +17,18 @@ public final class ActiveIndexView {
 
     private static final int NONE = -1;
 
-    private final int segment;
-    private final RowView rows;
-    private final int size;
-    private final LsnMarks marks;
-    private final long skippedBytes;
-
-    ActiveIndexView(int segment, RowView rows, int size, LsnMarks marks, long skippedBytes) {
-        this.segment = segment;
-        this.rows = rows;
-        this.size = size;
-        this.marks = marks;
-        this.skippedBytes = skippedBytes;
-    }
-
     /** Returns the size of the batches before a position, including those of deleted topics. */
     long bytesBefore(long endPosition) {
         long bytes = skippedBytes;
-        for (int row = 0; row < size; row++) {
+        for (int row = 0; row < rows; row++) {
             bytes += position(row) < endPosition ? sizeBytes(row) : 0;
         }
         return bytes;
     }
 
-    /** Returns the marks for finding entries by LSN. */
-    public LsnMarks marks() {
-        return marks;
-    }
-
-    public int segment() {
-        return segment;
-    }
-
-    public int rows() {
-        return size;
-    }
-
     /** Returns the partition's previous row in this segment, or -1. */
     public int previous(int row) {
-        return Math.max(NONE, rows.getInt(row, ActiveRow.PREVIOUS));
+        return Math.max(NONE, fields.getInt(row, ActiveRow.PREVIOUS));
     }
 
     /**
@@ -61,34 +36,27 @@ public final class ActiveIndexView {
      * it is the partition's oldest.
      */
     int jump(int row) {
-        return rows.getInt(row, ActiveRow.PREVIOUS) < 0 ? row : rows.getInt(row, ActiveRow.JUMP);
+        return fields.getInt(row, ActiveRow.PREVIOUS) < 0 ? row : fields.getInt(row, ActiveRow.JUMP);
     }
 
     /** Returns the partition's previous segment, or -1. */
     public int previousSegment(int oldestRow) {
-        return rows.getInt(oldestRow, ActiveRow.JUMP);
+        return fields.getInt(oldestRow, ActiveRow.JUMP);
     }
 
     /** Returns the partition's newest row in its previous segment, if that segment is still indexed in memory. */
     public int previousSegmentRow(int oldestRow) {
-        return ActiveRow.decodeSegmentRow(rows.getInt(oldestRow, ActiveRow.PREVIOUS));
+        return ActiveRow.decodeSegmentRow(fields.getInt(oldestRow, ActiveRow.PREVIOUS));
     }
 
     public BatchLocation batch(int row) {
-        return new BatchLocation(
-                segment,
-                position(row),
-                sizeBytes(row),
-                baseOffset(row),
-                lastOffset(row),
-                leaderEpoch(row),
-                maxTimestamp(row));
+        return row(row, -1).location(segment);
     }
 
     BatchRow row(int row, long lsn) {
         return new BatchRow(
                 baseOffset(row),
-                rows.getInt(row, ActiveRow.LAST_OFFSET_DELTA),
+                fields.getInt(row, ActiveRow.LAST_OFFSET_DELTA),
                 position(row),
                 sizeBytes(row),
                 leaderEpoch(row),
@@ -98,34 +66,34 @@ public final class ActiveIndexView {
     }
 
     public long baseOffset(int row) {
-        return rows.getLong(row, ActiveRow.BASE_OFFSET);
+        return fields.getLong(row, ActiveRow.BASE_OFFSET);
     }
 
     /** Returns the batch's last offset, inclusive. */
     public long lastOffset(int row) {
-        return baseOffset(row) + rows.getInt(row, ActiveRow.LAST_OFFSET_DELTA);
+        return baseOffset(row) + fields.getInt(row, ActiveRow.LAST_OFFSET_DELTA);
     }
 
     /** Returns the position of the batch in the segment file. */
     public long position(int row) {
-        return Integer.toUnsignedLong(rows.getInt(row, ActiveRow.POSITION));
+        return Integer.toUnsignedLong(fields.getInt(row, ActiveRow.POSITION));
     }
 
     public int sizeBytes(int row) {
-        return rows.getInt(row, ActiveRow.SIZE);
+        return fields.getInt(row, ActiveRow.SIZE);
     }
 
     public int leaderEpoch(int row) {
-        return rows.getInt(row, ActiveRow.LEADER_EPOCH);
+        return fields.getInt(row, ActiveRow.LEADER_EPOCH);
     }
 
     public long maxTimestamp(int row) {
-        return rows.getLong(row, ActiveRow.MAX_TIMESTAMP);
+        return fields.getLong(row, ActiveRow.MAX_TIMESTAMP);
     }
 
     /** Returns the highest timestamp of this row and the partition's earlier rows in this segment. */
     public long runningMaxTimestamp(int row) {
-        return rows.getLong(row, ActiveRow.RUNNING_MAX_TIMESTAMP);
+        return fields.getLong(row, ActiveRow.RUNNING_MAX_TIMESTAMP);
     }
 
     /** Returns the partition's oldest row in this segment. O(log n). */

@@ -41,7 +41,11 @@ public record BatchRow(
                         baseOffset, lastOffsetDelta, position, sizeBytes, leaderEpoch, maxTimestamp, runningMax, lsn);
     }
 
-    long lastOffset() {
+    public long lastOffset() {
         return baseOffset + lastOffsetDelta;
+    }
+
+    public BatchLocation location(int segment) {
+        return new BatchLocation(segment, position, sizeBytes, baseOffset, lastOffset(), leaderEpoch, maxTimestamp);
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.RowFileWriter;
@@ -84,14 +85,7 @@ final class Fences {
         if (ascending[likely] <= wanted && (likely + 1 == ascending.length || ascending[likely + 1] > wanted)) {
             return likely;
         }
-        int low = 0;
-        int high = ascending.length - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            low = ascending[middle] <= wanted ? middle + 1 : low;
-            high = ascending[middle] <= wanted ? high : middle - 1;
-        }
-        return high;
+        return BinarySearch.first(0, ascending.length, page -> ascending[page] > wanted) - 1;
     }
 
     /** Returns the approximate heap size. */

@@ -1,5 +1,7 @@
 package io.braid.log.index;
 
+import java.util.Arrays;
+
 /**
  * A sparse index of a segment. Each <em>mark</em> maps an LSN to a file position, and marks are about
  * {@link #SPACING_BYTES} apart, so a short scan from the nearest mark finds any LSN. Immutable and thread-safe.
@@ -46,16 +48,7 @@ public final class LsnMarks {
     }
 
     private int floor(long[] ascending, long wanted) {
-        int low = 0;
-        int high = size - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (ascending[middle] <= wanted) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return high;
+        int found = Arrays.binarySearch(ascending, 0, size, wanted);
+        return found >= 0 ? found : -found - 2;
     }
 }

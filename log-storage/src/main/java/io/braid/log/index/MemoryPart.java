@@ -27,11 +27,6 @@ final class MemoryPart implements SegmentPart {
     }
 
     @Override
-    public boolean inMemory() {
-        return true;
-    }
-
-    @Override
     public long firstOffset() {
         return view.baseOffset(oldest);
     }

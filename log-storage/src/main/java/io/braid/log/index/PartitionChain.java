@@ -4,28 +4,13 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The segments that hold a partition, linked from newest to oldest, for use by a single lookup or cursor. Used by one
  * thread; blocks when it reads index files.
  */
-final class PartitionChain {
-    /** A predicate that is false for a partition's older segments and true for its newer segments. */
-    interface PartTest {
-        boolean holds(SegmentPart part);
-    }
-
-    private final IndexSnapshot segments;
-    private final PartitionKey key;
-    private final int newestSegment;
-    private final int newestRow;
-
-    PartitionChain(IndexSnapshot segments, PartitionKey key, int newestSegment, int newestRow) {
-        this.segments = segments;
-        this.key = key;
-        this.newestSegment = newestSegment;
-        this.newestRow = newestRow;
-    }
+record PartitionChain(IndexSnapshot segments, PartitionKey key, int newestSegment, int newestRow) {
 
     Optional<SegmentPart> newest() throws IOException {
         return find(newestSegment, newestRow, -1);
@@ -64,13 +49,14 @@ final class PartitionChain {
         return older < 0 ? Optional.empty() : find(older, -1, segment);
     }
 
-    /** Returns the partition's parts, one per segment, starting at the oldest one that passes the test. */
-    PartsForward oldestWhere(PartTest test) throws IOException {
+    /** Returns the partition's parts, one per segment, starting at the oldest one that passes the test. The test must fail for the
+     * older segments and pass for the newer ones. */
+    PartsForward oldestWhere(Predicate<SegmentPart> test) throws IOException {
         PartsForward parts = new PartsForward();
         SegmentPart part = newest().orElse(null);
-        while (part != null && test.holds(part)) {
+        while (part != null && test.test(part)) {
             parts.path.push(part);
-            SegmentPart jump = part.jump().filter(test::holds).orElse(null);
+            SegmentPart jump = part.jump().filter(test).orElse(null);
             part = jump != null ? jump : part.previous().orElse(null);
         }
         return parts;

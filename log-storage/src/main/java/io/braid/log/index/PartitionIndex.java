@@ -237,7 +237,9 @@ public class PartitionIndex {
         OptionalLong start = OptionalLong.empty();
         long bytes = 0;
         Optional<SegmentPart> part = parts.next();
-        while (part.isPresent() && !part.get().inMemory() && bytes + part.get().bytes() <= excessBytes) {
+        while (part.isPresent()
+                && part.get() instanceof SealedPart
+                && bytes + part.get().bytes() <= excessBytes) {
             bytes += part.get().bytes();
             start = OptionalLong.of(part.get().lastOffset() + 1);
             part = parts.next();

@@ -5,27 +5,12 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** A partition's batches in a segment with an index file. */
-final class SealedPart implements SegmentPart {
+record SealedPart(PartitionChain chain, SegmentIndex index, DirectoryEntry entry) implements SegmentPart {
     private static final int NONE = -1;
-
-    private final PartitionChain chain;
-    private final SegmentIndex index;
-    private final DirectoryEntry entry;
-
-    SealedPart(PartitionChain chain, SegmentIndex index, DirectoryEntry entry) {
-        this.chain = chain;
-        this.index = index;
-        this.entry = entry;
-    }
 
     @Override
     public int segment() {
         return index.info().firstSegment();
-    }
-
-    @Override
-    public boolean inMemory() {
-        return false;
     }
 
     @Override

@@ -166,10 +166,6 @@ public final class SegmentIndex implements AutoCloseable {
     }
 
     /** Returns a partition's directory entry. Reads at most one page of a packed index. */
-    public Optional<DirectoryEntry> find(long idMsb, long idLsb, int partition) throws IOException {
-        return find(new PartitionKey(idMsb, idLsb, partition));
-    }
-
     public Optional<DirectoryEntry> find(PartitionKey key) throws IOException {
         return directory.find(cursor(), key);
     }
@@ -208,20 +204,13 @@ public final class SegmentIndex implements AutoCloseable {
          * @param lsn the LSN of its entry, or -1 if the index does not store it
          * @param offsets the number of offsets in the batch
          */
-        void visit(int row, long lsn, long baseOffset, long offsets, long position, int size) throws IOException;
+        void visit(int row, BatchRow batch) throws IOException;
     }
 
     /** Visits a partition's batches in offset order. The cursor can be reused across calls. */
     public void forEachBatch(RowCursor cursor, DirectoryEntry entry, BatchVisitor visitor) throws IOException {
         for (int row = entry.firstRow(); row < entry.firstRow() + entry.batches(); row++) {
-            BatchRow batch = directory.batch(cursor, row);
-            visitor.visit(
-                    row,
-                    batch.lsn(),
-                    batch.baseOffset(),
-                    batch.lastOffsetDelta() + 1L,
-                    batch.position(),
-                    batch.sizeBytes());
+            visitor.visit(row, directory.batch(cursor, row));
         }
     }
 
@@ -242,15 +231,7 @@ public final class SegmentIndex implements AutoCloseable {
 
     /** Like {@link #batch(int)}, with a reusable cursor. */
     public BatchLocation batch(RowCursor cursor, int row) throws IOException {
-        BatchRow batch = directory.batch(cursor, row);
-        return new BatchLocation(
-                info.firstSegment(),
-                batch.position(),
-                batch.sizeBytes(),
-                batch.baseOffset(),
-                batch.lastOffset(),
-                batch.leaderEpoch(),
-                batch.maxTimestamp());
+        return directory.batch(cursor, row).location(info.firstSegment());
     }
 
     public BatchRow row(int row) throws IOException {

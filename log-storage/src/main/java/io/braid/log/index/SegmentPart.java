@@ -8,8 +8,6 @@ interface SegmentPart {
     /** Returns the segment's first ordinal. */
     int segment();
 
-    boolean inMemory();
-
     long firstOffset();
 
     /** Returns the last offset, inclusive. */

@@ -8,6 +8,8 @@ import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.recovery.ControlReplay;
 import io.braid.log.recovery.SortedReplay;
+import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentFile;
 import io.braid.log.state.StateBudget;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.LogTables;
@@ -47,8 +49,8 @@ final class LogStarts {
             } else if (checkpoint.isEmpty()) {
                 SegmentInfo info = new SegmentInfo(
                         segment.ordinal(), segment.ordinal(), segment.firstLsn(), segment.firstLsn(), 0, 0);
-                SortedReplay.replay(
-                        store, segment.path(), info, tables, logTag, (from, to, file, position, reason) -> {});
+                Segment sorted = Segment.sealed(info, SegmentFile.sealed(store, segment.path()));
+                SortedReplay.replay(sorted, tables, logTag, (from, to, file, position, reason) -> {});
             }
         }
         return new LogStarts(tables.snapshot());

@@ -3,7 +3,7 @@ package io.braid.log.merge;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
-import io.braid.log.retention.BatchSelector;
+import io.braid.log.retention.RetentionSelector;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentList;
@@ -27,7 +27,6 @@ final class AdjacentMerge implements MergeSlices.Merge {
     private final LogFiles files;
     private final LiveManifest manifest;
     private final int logTag;
-    private final BatchSelector rule;
     private final TableReader partitions;
     private final SegmentList log;
     private final MergeSources sources = new MergeSources();
@@ -48,19 +47,12 @@ final class AdjacentMerge implements MergeSlices.Merge {
      * @param partitions closed with the inputs
      * @param log all segments of the log
      */
-    AdjacentMerge(
-            LogFiles files,
-            LiveManifest manifest,
-            List<Segment> inputs,
-            int logTag,
-            BatchSelector rule,
-            TableReader partitions,
-            SegmentList log) {
-        this.files = files;
+    AdjacentMerge(LiveManifest manifest, List<Segment> inputs, int logTag, TableReader partitions, SegmentList log) {
+        this.files = manifest.files();
         this.manifest = manifest;
         this.inputs = List.copyOf(inputs);
         this.logTag = logTag;
-        this.rule = rule;
+
         this.partitions = partitions;
         this.log = log;
         for (int i = 1; i < inputs.size(); i++) {
@@ -96,7 +88,7 @@ final class AdjacentMerge implements MergeSlices.Merge {
             return false;
         }
         if (merge == null) {
-            merge = new SegmentMerge(sources.all(), rule, this::add);
+            merge = new SegmentMerge(sources.all(), new RetentionSelector(partitions, log.compacted()), this::add);
         }
         boolean done = merge.advance(limit - bytesRead());
         if (done && writer != null) {

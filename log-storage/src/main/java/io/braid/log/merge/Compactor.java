@@ -139,7 +139,7 @@ public final class Compactor {
 
     /** Returns the target for a log without an archive. */
     public RunTarget localTarget(int logTag) {
-        return new LocalRun(context.files(), manifest, logTag, localInUse);
+        return new LocalRun(manifest, logTag, localInUse);
     }
 
     public CompactionScan scan(CompactionView view, RunTarget target) {

@@ -41,6 +41,10 @@ public final class LiveManifest {
         return step;
     }
 
+    LogFiles files() {
+        return files;
+    }
+
     /** Returns whether new sorted segments use the packed format. Blocks. */
     boolean writesPacked() throws IOException {
         return context.usesNewestFormat();

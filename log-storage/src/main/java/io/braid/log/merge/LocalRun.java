@@ -1,6 +1,5 @@
 package io.braid.log.merge;
 
-import io.braid.log.files.LogFiles;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
@@ -14,15 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Writes compacted segments to the log's directory, where each takes effect once the manifest lists it. */
 final class LocalRun implements RunTarget {
-    private final LogFiles files;
     private final LiveManifest manifest;
     private final int logTag;
     private final AtomicBoolean inUse;
     private int number;
 
     /** @param inUse set during a pass, and permanently once the log has an archive */
-    LocalRun(LogFiles files, LiveManifest manifest, int logTag, AtomicBoolean inUse) {
-        this.files = files;
+    LocalRun(LiveManifest manifest, int logTag, AtomicBoolean inUse) {
+
         this.manifest = manifest;
         this.logTag = logTag;
         this.inUse = inUse;
@@ -47,7 +45,12 @@ final class LocalRun implements RunTarget {
     public SortedWriter create() throws IOException {
         number = manifest.nextNumber();
         return new SortedWriter(
-                files.sorted(number), ordinal(), logTag, List.of(), manifest.writesPacked(), manifest.step());
+                manifest.files().sorted(number),
+                ordinal(),
+                logTag,
+                List.of(),
+                manifest.writesPacked(),
+                manifest.step());
     }
 
     private int ordinal() {
@@ -62,10 +65,10 @@ final class LocalRun implements RunTarget {
                 new SegmentInfo(ordinal(), ordinal(), writer.firstLsn(), writer.endLsn(), 0, nowMs, number),
                 run,
                 CompactedSet.of(earlier));
-        Path file = files.sorted(number);
+        Path file = manifest.files().sorted(number);
         manifest.change(now -> now.with(
                 List.of(SegmentManifest.Sorted.of(info, run, file.getFileName().toString()))));
-        return CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(files, file)), run);
+        return CompactedSet.Member.of(Segment.sealed(info, SegmentFile.sealed(manifest.files(), file)), run);
     }
 
     @Override

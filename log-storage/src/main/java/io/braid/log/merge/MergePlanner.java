@@ -13,7 +13,7 @@ import java.util.function.IntPredicate;
  * {@link #shouldAbsorb} selects the older runs of compacted segments whose live data the same pass copies. Pure: uses
  * no files and no clock.
  */
-final class MergePlanner {
+record MergePlanner(Limits limits) {
     /** The {@link Candidate#deadSinceMs} of a segment that must be rewritten regardless of the age of its dead bytes. */
     static final long ERASE_NOW = Long.MIN_VALUE;
 
@@ -24,8 +24,6 @@ final class MergePlanner {
     private static final int YOUNG_SHARE = 32;
     /** A segment is young for this fraction of the age at which it is sorted; an hour by default. */
     private static final int YOUNG_AGE_SHARE = 24;
-
-    private final Limits limits;
 
     /**
      * The thresholds for starting a merge and the limits on its size.
@@ -89,10 +87,6 @@ final class MergePlanner {
 
     /** A plan to merge the candidates {@code from} through {@code to}, inclusive, into one segment. */
     public record Plan(int from, int to, Reason reason) {}
-
-    public MergePlanner(Limits limits) {
-        this.limits = limits;
-    }
 
     /**
      * Returns the next merge of adjacent segments.

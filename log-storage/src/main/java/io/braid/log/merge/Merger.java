@@ -10,7 +10,6 @@ import io.braid.log.files.LogFiles;
 import io.braid.log.index.ActiveIndex;
 import io.braid.log.index.CorruptIndexException;
 import io.braid.log.retention.ReclaimSignal;
-import io.braid.log.retention.RetentionSelector;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.CorruptSegmentException;
 import io.braid.log.sorted.SegmentManifest;
@@ -375,14 +374,7 @@ public final class Merger {
             return;
         }
         found.inputs().forEach(segment -> segment.merging(true));
-        job = new AdjacentMerge(
-                context.files(),
-                manifest,
-                found.inputs(),
-                log.logTag(),
-                new RetentionSelector(partitions, scan.segments().compacted()),
-                partitions,
-                scan.segments());
+        job = new AdjacentMerge(manifest, found.inputs(), log.logTag(), partitions, scan.segments());
         copied = false;
     }
 

@@ -145,8 +145,8 @@ final class PartitionSource implements BatchSource, AutoCloseable {
 
     private long bytesBetween(SegmentSlice slice, long fromOffset, long endOffset) throws IOException {
         long[] bytes = {0};
-        readers.forEachBatch(slice, (row, itsLsn, baseOffset, offsets, position, size) -> {
-            bytes[0] += baseOffset + offsets > fromOffset && baseOffset < endOffset ? size : 0;
+        readers.forEachBatch(slice, (row, batch) -> {
+            bytes[0] += batch.lastOffset() >= fromOffset && batch.baseOffset() < endOffset ? batch.sizeBytes() : 0;
         });
         return bytes[0];
     }
@@ -200,11 +200,11 @@ final class PartitionSource implements BatchSource, AutoCloseable {
                     || Math.max(from, slice.entry().firstOffset()) >= endOffset) {
                 continue;
             }
-            readers.forEachBatch(slice, (row, indexedLsn, baseOffset, offsets, position, size) -> {
-                if (!stopped && baseOffset + offsets > from && baseOffset < endOffset) {
-                    budget.spend(size);
-                    ByteBuffer batch = readers.read(slice.segment(), row, baseOffset, position, size);
-                    lsn = indexedLsn >= 0 ? indexedLsn : readers.lsnOfEntry();
+            readers.forEachBatch(slice, (row, at) -> {
+                if (!stopped && at.lastOffset() >= from && at.baseOffset() < endOffset) {
+                    budget.spend(at.sizeBytes());
+                    ByteBuffer batch = readers.read(slice.segment(), at);
+                    lsn = at.lsn() >= 0 ? at.lsn() : readers.lsnOfEntry();
                     stopped = !visitor.visit(slice.segment().filter().apply(key, batch));
                 }
             });

@@ -2,6 +2,7 @@ package io.braid.log.merge;
 
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.BatchLocation;
+import io.braid.log.index.BatchRow;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.DirectorySearch;
 import io.braid.log.index.PartitionKey;
@@ -98,7 +99,10 @@ public final class SegmentReaders implements AutoCloseable {
     }
 
     /** Reads and verifies a batch. The buffer is valid until the next read. */
-    public ByteBuffer read(Segment segment, int row, long baseOffset, long position, int size) throws IOException {
+    public ByteBuffer read(Segment segment, BatchRow batch) throws IOException {
+        long baseOffset = batch.baseOffset();
+        long position = batch.position();
+        int size = batch.sizeBytes();
         releaseInPlace();
         Reader reader = reader(segment);
         if (reader.mapping == null) {
@@ -110,7 +114,8 @@ public final class SegmentReaders implements AutoCloseable {
         if (size > LARGE_BYTES) {
             segment.file().retain();
             inPlace = segment.file();
-            return BatchRun.readBatch(inPlace, reader.index.batch(row));
+            return BatchRun.readBatch(
+                    inPlace, batch.location(reader.index.info().firstSegment()));
         }
         if (size < BatchHeader.SIZE
                 || BatchHeader.baseOffset(buffer, before) != baseOffset

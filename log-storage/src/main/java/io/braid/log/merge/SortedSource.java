@@ -54,7 +54,7 @@ final class SortedSource extends MergeSource {
         long[] found = new long[index.batches()];
         RowCursor cursor = new RowCursor();
         index.forEach(entry -> {
-            index.forEachBatch(cursor, entry, (row, lsn, baseOffset, offsets, position, size) -> found[row] = lsn);
+            index.forEachBatch(cursor, entry, (row, batch) -> found[row] = batch.lsn());
             return true;
         });
         return found;

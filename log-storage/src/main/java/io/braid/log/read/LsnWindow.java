@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.index.BatchRow;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
@@ -8,13 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import org.agrona.collections.IntArrayList;
+import org.agrona.collections.LongArrayList;
 
 /**
  * A <em>window</em>: the locations of a sorted segment's batches within one range of LSNs, in LSN order. Immutable and
  * thread-safe.
  */
 final class LsnWindow {
-    private static final int FIRST_BATCHES = 256;
 
     /** The heap bytes per batch. {@link #OWNER_BYTES} is the same figure per partition. */
     private static final int BATCH_BYTES = 24;
@@ -45,10 +47,10 @@ final class LsnWindow {
     private LsnWindow(Search found) {
         fromLsn = found.fromLsn;
         endLsn = found.endLsn;
-        long[] order = found.order;
-        Arrays.sort(order, 0, found.count);
-        int[] places = new int[found.count];
-        lsns = new int[found.count];
+        long[] order = found.order.toLongArray();
+        Arrays.sort(order);
+        int[] places = new int[order.length];
+        lsns = new int[order.length];
         for (int i = 0; i < places.length; i++) {
             places[i] = (int) order[i];
             lsns[i] = (int) (order[i] >> 32);
@@ -58,16 +60,16 @@ final class LsnWindow {
         sizes = inOrder(found.sizes, places);
         owners = inOrder(found.owners, places);
         baseOffsets = inOrder(found.baseOffsets, places);
-        idMsbs = Arrays.copyOf(found.idMsbs, found.ownerCount);
-        idLsbs = Arrays.copyOf(found.idLsbs, found.ownerCount);
-        partitions = Arrays.copyOf(found.partitions, found.ownerCount);
+        idMsbs = found.idMsbs.toLongArray();
+        idLsbs = found.idLsbs.toLongArray();
+        partitions = found.partitions.toIntArray();
         bytes = found.bytes;
     }
 
-    private static int[] inOrder(int[] values, int[] places) {
+    private static int[] inOrder(IntArrayList values, int[] places) {
         int[] sorted = new int[places.length];
         for (int i = 0; i < sorted.length; i++) {
-            sorted[i] = values[places[i]];
+            sorted[i] = values.getInt(places[i]);
         }
         return sorted;
     }
@@ -168,20 +170,18 @@ final class LsnWindow {
         private final long endLsn;
 
         /** For each batch, the LSN relative to {@link #fromLsn} (high half) and its array index (low half). */
-        private long[] order = new long[FIRST_BATCHES];
+        private final LongArrayList order = new LongArrayList();
 
-        private int[] records = new int[FIRST_BATCHES];
-        private int[] positions = new int[FIRST_BATCHES];
-        private int[] sizes = new int[FIRST_BATCHES];
-        private int[] owners = new int[FIRST_BATCHES];
-        private int[] baseOffsets = new int[FIRST_BATCHES];
-        private int count;
+        private final IntArrayList records = new IntArrayList();
+        private final IntArrayList positions = new IntArrayList();
+        private final IntArrayList sizes = new IntArrayList();
+        private final IntArrayList owners = new IntArrayList();
+        private final IntArrayList baseOffsets = new IntArrayList();
         private long bytes;
 
-        private long[] idMsbs = new long[FIRST_BATCHES];
-        private long[] idLsbs = new long[FIRST_BATCHES];
-        private int[] partitions = new int[FIRST_BATCHES];
-        private int ownerCount;
+        private final LongArrayList idMsbs = new LongArrayList();
+        private final LongArrayList idLsbs = new LongArrayList();
+        private final IntArrayList partitions = new IntArrayList();
 
         Search(long fromLsn, long endLsn) {
             this.fromLsn = fromLsn;
@@ -193,55 +193,35 @@ final class LsnWindow {
             RowCursor cursor = new RowCursor();
             boolean[] full = {false};
             index.forEach(entry -> {
-                int before = count;
-                index.forEachBatch(cursor, entry, (row, indexed, baseOffset, offsetCount, position, size) -> {
-                    long lsn = lsnsByRow == null ? indexed : lsnsByRow[row];
-                    if (lsn >= 0 && lsn < endLsn && offsets.nextLsn(lsn, offsetCount) > fromLsn) {
-                        if (count == most) {
+                int before = order.size();
+                index.forEachBatch(cursor, entry, (row, batch) -> {
+                    long lsn = lsnsByRow == null ? batch.lsn() : lsnsByRow[row];
+                    if (lsn >= 0 && lsn < endLsn && offsets.nextLsn(lsn, batch.lastOffsetDelta() + 1L) > fromLsn) {
+                        if (order.size() == most) {
                             full[0] = true;
                         } else {
-                            add(lsn, baseOffset, (int) offsetCount, (int) position, size);
+                            add(lsn, batch);
                         }
                     }
                 });
-                if (count > before) {
-                    addOwner(entry.topicIdMsb(), entry.topicIdLsb(), entry.partition());
+                if (order.size() > before) {
+                    idMsbs.addLong(entry.topicIdMsb());
+                    idLsbs.addLong(entry.topicIdLsb());
+                    partitions.addInt(entry.partition());
                 }
                 return !full[0];
             });
             return !full[0];
         }
 
-        private void add(long lsn, long baseOffset, int offsetCount, int position, int size) {
-            if (count == order.length) {
-                int room = 2 * count;
-                order = Arrays.copyOf(order, room);
-                records = Arrays.copyOf(records, room);
-                positions = Arrays.copyOf(positions, room);
-                sizes = Arrays.copyOf(sizes, room);
-                owners = Arrays.copyOf(owners, room);
-                baseOffsets = Arrays.copyOf(baseOffsets, room);
-            }
-            order[count] = (lsn - fromLsn) << 32 | count;
-            records[count] = offsetCount;
-            positions[count] = position;
-            sizes[count] = size;
-            owners[count] = ownerCount;
-            baseOffsets[count] = (int) baseOffset;
-            bytes += size;
-            count++;
-        }
-
-        private void addOwner(long idMsb, long idLsb, int partition) {
-            if (ownerCount == idMsbs.length) {
-                idMsbs = Arrays.copyOf(idMsbs, 2 * ownerCount);
-                idLsbs = Arrays.copyOf(idLsbs, 2 * ownerCount);
-                partitions = Arrays.copyOf(partitions, 2 * ownerCount);
-            }
-            idMsbs[ownerCount] = idMsb;
-            idLsbs[ownerCount] = idLsb;
-            partitions[ownerCount] = partition;
-            ownerCount++;
+        private void add(long lsn, BatchRow batch) {
+            order.addLong((lsn - fromLsn) << 32 | order.size());
+            records.addInt(batch.lastOffsetDelta() + 1);
+            positions.addInt((int) batch.position());
+            sizes.addInt(batch.sizeBytes());
+            owners.addInt(partitions.size());
+            baseOffsets.addInt((int) batch.baseOffset());
+            bytes += batch.sizeBytes();
         }
     }
 }

@@ -53,9 +53,10 @@ public final class OmittedBatches implements LogOrderReader.Topics {
         RowCursor cursor = new RowCursor();
         index.forEach(entry -> {
             long[] lastOffset = {-1};
-            index.forEachBatch(cursor, entry, (row, lsn, baseOffset, records, position, size) -> {
-                if ((lsn < 0 && segment.isCompacted()) || !offsets.hasRoom(lsn, records)) {
-                    lastOffset[0] = baseOffset + records - 1;
+            index.forEachBatch(cursor, entry, (row, batch) -> {
+                if ((batch.lsn() < 0 && segment.isCompacted())
+                        || !offsets.hasRoom(batch.lsn(), batch.lastOffsetDelta() + 1L)) {
+                    lastOffset[0] = batch.lastOffset();
                 }
             });
             if (lastOffset[0] >= 0) {

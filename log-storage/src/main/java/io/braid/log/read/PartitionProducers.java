@@ -13,25 +13,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 
-/** A snapshot of a partition's idempotent producers. Immutable and thread-safe. */
-public final class PartitionProducers {
-    private final TableSnapshot tables;
-    private final PartitionViews views;
-    private final PartitionKey partition;
-    private final Map<Long, Long> transactions;
-
-    /**
-     * Creates a snapshot.
-     *
-     * @param transactions the first offset of each open transaction, by producer id
-     */
-    public PartitionProducers(
-            TableSnapshot tables, PartitionViews views, PartitionKey partition, Map<Long, Long> transactions) {
-        this.tables = tables;
-        this.partition = partition;
-        this.views = views;
-        this.transactions = transactions;
-    }
+/**
+ * A snapshot of a partition's idempotent producers. Immutable and thread-safe.
+ *
+ * @param transactions the first offset of each open transaction, by producer id
+ */
+public record PartitionProducers(
+        TableSnapshot tables, PartitionViews views, PartitionKey partition, Map<Long, Long> transactions) {
 
     /**
      * The state of one producer.

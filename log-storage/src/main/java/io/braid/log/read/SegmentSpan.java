@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.disk.IoFunction;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
@@ -7,8 +8,11 @@ import java.io.IOException;
 /**
  * The range of {@link LogOffsets} that one segment covers, or the gap between two segments. In both cases, compacted
  * segments may hold further batches of the range. Immutable; any thread.
+ *
+ * @param extent null for the range between two segments
  */
-public final class SegmentSpan {
+public record SegmentSpan(
+        EntryView.Extent extent, long fromLsn, long endLsn, CompactedSet compacted, LogOffsets offsets) {
     /** Receives the partitions of a segment. */
     public interface PartitionVisitor {
         /**
@@ -19,21 +23,6 @@ public final class SegmentSpan {
          */
         void visit(long topicIdMsb, long topicIdLsb, int partition, long firstOffset, long endOffset)
                 throws IOException;
-    }
-
-    private final EntryView.Extent extent;
-    private final long fromLsn;
-    private final long endLsn;
-    private final CompactedSet compacted;
-    private final LogOffsets offsets;
-
-    /** @param extent null for the range between two segments */
-    SegmentSpan(EntryView.Extent extent, long fromLsn, long endLsn, CompactedSet compacted, LogOffsets offsets) {
-        this.extent = extent;
-        this.fromLsn = fromLsn;
-        this.endLsn = endLsn;
-        this.compacted = compacted;
-        this.offsets = offsets;
     }
 
     public long fromOffset() {
@@ -59,22 +48,21 @@ public final class SegmentSpan {
 
     /** Returns whether the range may hold a selected record at or after a timestamp. Reads only indexes; may block. */
     public boolean reaches(long timestampMs, LogOrderReader.Topics topics) throws IOException {
-        for (CompactedSet.Member member : compacted.members()) {
-            if (overlaps(member.segment()) && LogOrderReader.reaches(member.segment(), timestampMs, topics)) {
-                return true;
-            }
-        }
-        return extent == null || LogOrderReader.reaches(extent.segment(), timestampMs, topics);
+        return mayMatch(segment -> LogOrderReader.reaches(segment, timestampMs, topics));
     }
 
     /** Returns whether the range may hold a batch of some partitions. Reads only indexes; may block. */
     public boolean mayHold(LogOrderReader.Topics selected) throws IOException {
+        return mayMatch(selected::mayBeIn);
+    }
+
+    private boolean mayMatch(IoFunction<Segment, Boolean> test) throws IOException {
         for (CompactedSet.Member member : compacted.members()) {
-            if (overlaps(member.segment()) && selected.mayBeIn(member.segment())) {
+            if (overlaps(member.segment()) && test.apply(member.segment())) {
                 return true;
             }
         }
-        return extent == null || selected.mayBeIn(extent.segment());
+        return extent == null || test.apply(extent.segment());
     }
 
     private boolean overlaps(Segment segment) {

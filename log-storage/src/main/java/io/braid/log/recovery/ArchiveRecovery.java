@@ -93,13 +93,7 @@ final class ArchiveRecovery {
         for (Segment segment : archived.segments()) {
             spill.run(tables);
             if (segment.endLsn() > from.lsn()) {
-                SortedReplay.replay(
-                        segment.file().store(),
-                        segment.file().path(),
-                        segment.info(),
-                        tables,
-                        CatalogEntry.SHARED,
-                        report::corruption);
+                SortedReplay.replay(segment, tables, CatalogEntry.SHARED, report::corruption);
             }
             if (archived.aliasOf(segment) >= from.firstUnindexedSegment()) {
                 SealedSegments.setNewest(segment, archived.aliasOf(segment), tables);

@@ -33,7 +33,6 @@ final class EntryReplay {
     private final LogTables tables;
     private final Checkpoint.Position from;
     private final FlushEvidence evidence;
-    private final long forcedMark;
     private final LossReport report;
 
     private long nextLsn;
@@ -57,14 +56,13 @@ final class EntryReplay {
             LogTables tables,
             Checkpoint.Position from,
             FlushEvidence evidence,
-            long forcedMark,
             LossReport report) {
         this.context = context;
         this.logTag = logTag;
         this.tables = tables;
         this.from = from;
         this.evidence = evidence;
-        this.forcedMark = forcedMark;
+
         this.report = report;
         this.nextLsn = from.lsn() == 0 ? 0 : ANY_LSN;
     }
@@ -111,7 +109,7 @@ final class EntryReplay {
                 long at = scanner.position();
                 boolean more = scanner.search(nextLsn - 1);
                 long logPosition = LogPosition.of(segment.ordinal(), at);
-                boolean suspicious = more || step == EntryScanner.Step.INVALID || forcedMark > logPosition;
+                boolean suspicious = more || step == EntryScanner.Step.INVALID || evidence.isBelowMark(logPosition);
                 if (!sealed && !(suspicious && evidence.covers(logPosition))) {
                     if (more || step == EntryScanner.Step.INVALID) {
                         context.onUnsyncedTailLost(nextLsn, scanner.position() - at, "no valid entry at " + at);

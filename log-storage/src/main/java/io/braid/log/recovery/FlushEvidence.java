@@ -17,14 +17,21 @@ final class FlushEvidence {
     private final LogFiles files;
     private final List<Path> unsealed;
     private final int logTag;
+    private final long forcedMark;
     private long forced;
     private boolean entriesRead;
 
     FlushEvidence(LogFiles files, long forcedMark, List<Path> unsealed, int logTag) {
         this.files = files;
+        this.forcedMark = forcedMark;
         this.forced = forcedMark;
         this.unsealed = List.copyOf(unsealed);
         this.logTag = logTag;
+    }
+
+    /** Like {@link #covers}, without reading any entries. */
+    boolean isBelowMark(long logPosition) {
+        return logPosition < forcedMark;
     }
 
     /** Returns whether the log was flushed up to and including the byte at a {@link LogPosition}. */

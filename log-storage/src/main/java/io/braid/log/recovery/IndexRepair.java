@@ -17,6 +17,7 @@ import io.braid.log.index.SortedIndexBuilder;
 import io.braid.log.segment.ArchivedSegments;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.sorted.IndexFile;
 import io.braid.log.sorted.SortedFile;
@@ -54,17 +55,16 @@ public final class IndexRepair {
      * @param segments all segments of the log
      */
     public static void rebuild(Segment segment, SegmentSet segments, int logTag) throws IOException {
-        Path file = segment.file().path();
-        SegmentStore store = segment.file().store();
+
         if (segment.isCompacted()) {
             int run = segments.compacted().run(segment.ordinal());
-            compacted(store, file, segment.info(), run, segments.compacted(), logTag, (position, reason) -> {});
+            compacted(segment, run, segments.compacted(), logTag, (position, reason) -> {});
         } else if (segment.isSorted()) {
-            sorted(store, file, segment.info(), segments, logTag, (position, reason) -> {});
+            sorted(segment, segments, logTag, (position, reason) -> {});
         } else {
             SegmentIndexBuilder builder = builder(segment.ordinal(), segments);
-            scan(store, file, builder, segment.firstLsn(), logTag);
-            builder.write(LogFiles.index(file), segment.info(), segments);
+            scan(segment.file().store(), segment.file().path(), builder, segment.firstLsn(), logTag);
+            builder.write(LogFiles.index(segment.file().path()), segment.info(), segments);
         }
     }
 
@@ -74,17 +74,11 @@ public final class IndexRepair {
     }
 
     /** Writes a separate index file for a sorted segment. That file takes precedence over an embedded index. */
-    static void sorted(
-            SegmentStore store,
-            Path file,
-            SegmentInfo info,
-            SegmentIndexes older,
-            int logTag,
-            CorruptionListener corruption)
+    static void sorted(Segment segment, SegmentIndexes older, int logTag, CorruptionListener corruption)
             throws IOException {
         Rebuild rebuild = new Rebuild(corruption);
-        rebuild.read(store, file, info.firstSegment(), logTag, key -> rebuild.previousSegment);
-        rebuild.builder.write(LogFiles.index(file), info, older);
+        rebuild.read(segment, logTag, key -> rebuild.previousSegment);
+        rebuild.builder.write(LogFiles.index(segment.file().path()), segment.info(), older);
     }
 
     /**
@@ -93,20 +87,13 @@ public final class IndexRepair {
      *
      * @return false if the segment has no valid batch, in which case no index is written
      */
-    static boolean compacted(
-            SegmentStore store,
-            Path file,
-            SegmentInfo info,
-            int run,
-            CompactedSet set,
-            int logTag,
-            CorruptionListener corruption)
+    static boolean compacted(Segment segment, int run, CompactedSet set, int logTag, CorruptionListener corruption)
             throws IOException {
-        int ordinal = info.firstSegment();
+
         Rebuild rebuild = new Rebuild(corruption);
-        rebuild.read(store, file, ordinal, logTag, key -> set.previous(run, ordinal, key));
+        rebuild.read(segment, logTag, key -> set.previous(run, segment.ordinal(), key));
         if (rebuild.batches > 0) {
-            rebuild.builder.write(LogFiles.index(file), info, set);
+            rebuild.builder.write(LogFiles.index(segment.file().path()), segment.info(), set);
         }
         return rebuild.batches > 0;
     }
@@ -124,10 +111,11 @@ public final class IndexRepair {
         }
 
         /** Adds the file's batches to a new builder, in the format that the file has. */
-        void read(SegmentStore store, Path file, int ordinal, int logTag, SegmentIndexBuilder.PreviousSegment previous)
-                throws IOException {
-            builder = SortedIndexBuilder.of(ordinal, previous, SortedFile.isPacked(store, file, logTag));
-            SortedFile.forEach(store, file, logTag, this);
+        void read(Segment segment, int logTag, SegmentIndexBuilder.PreviousSegment previous) throws IOException {
+            SegmentFile file = segment.file();
+            boolean packed = SortedFile.isPacked(file.store(), file.path(), logTag);
+            builder = SortedIndexBuilder.of(segment.ordinal(), previous, packed);
+            SortedFile.forEach(file.store(), file.path(), logTag, this);
         }
 
         @Override

@@ -153,7 +153,7 @@ public final class LogRecovery {
         List<LogFiles.Unsealed> unsealed = files.unsealedSegments();
         List<Path> paths = unsealed.stream().map(LogFiles.Unsealed::path).toList();
         FlushEvidence evidence = new FlushEvidence(files, forcedMark, paths, logTag);
-        replay = new EntryReplay(context, logTag, tables, from, evidence, forcedMark, report);
+        replay = new EntryReplay(context, logTag, tables, from, evidence, report);
         sealed.compacted(manifest);
         segments.archive(archived.archive().belowFrontier(), archived.archive().compacted());
         tables.compactedEnds(new CurrentCompactedEnds(segments));
@@ -191,13 +191,8 @@ public final class LogRecovery {
         if (deleted.isStored()) {
             deleted.save();
         }
-        context.events()
-                .onRecovered(
-                        context.shard(),
-                        nextLsn,
-                        replay.entries(),
-                        replay.bytes(),
-                        context.clock().nowNs() - started);
+        long elapsedNs = context.clock().nowNs() - started;
+        context.events().onRecovered(context.shard(), nextLsn, replay.entries(), replay.bytes(), elapsedNs);
         return new Recovered(
                 tables,
                 segments,
@@ -405,8 +400,7 @@ public final class LogRecovery {
         sealed.checkLength(segment, -1);
         if (segment.endLsn() > from.lsn()) {
             onGapBefore(segment);
-            long entries = SortedReplay.replay(
-                    files, segment.file().path(), segment.info(), tables, logTag, report::corruption);
+            long entries = SortedReplay.replay(segment, tables, logTag, report::corruption);
             replay.onReplayed(entries, segment.endPosition());
         }
         if (segment.lastOrdinal() >= from.firstUnindexedSegment()) {

@@ -45,14 +45,14 @@ final class SealedSegments {
     Segment sorted(SegmentManifest.Sorted named) throws IOException {
         Path file = files.directory().resolve(named.file());
         Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
-        SegmentInfo info = read.orElse(named.info(clock.wallMs()));
+        Segment segment = Segment.sealed(read.orElse(named.info(clock.wallMs())), SegmentFile.sealed(files, file));
         if (read.isEmpty()) {
-            IndexRepair.sorted(files, file, info, segments, logTag, (position, reason) -> {
+            IndexRepair.sorted(segment, segments, logTag, (position, reason) -> {
                 incomplete.add(new SegmentManifest.Lost(named.firstOrdinal(), named.lastOrdinal()));
                 report.corruption(named.firstLsn(), named.endLsn(), file, position, reason);
             });
         }
-        return Segment.sealed(info, SegmentFile.sealed(files, file));
+        return segment;
     }
 
     private IndexRepair.CorruptionListener corruption(SegmentManifest.Sorted named, Path file) {
@@ -70,19 +70,19 @@ final class SealedSegments {
             if (named.isCompacted()) {
                 Path file = files.directory().resolve(named.file());
                 Optional<SegmentInfo> read = IndexRepair.read(files, file, named.firstLsn(), report);
-                SegmentInfo info = read.orElse(named.info(clock.wallMs()));
+                Segment segment =
+                        Segment.sealed(read.orElse(named.info(clock.wallMs())), SegmentFile.sealed(files, file));
                 IndexRepair.CorruptionListener corruption = corruption(named, file);
                 boolean usable = read.isPresent()
-                        || IndexRepair.compacted(
-                                files, file, info, named.run(), segments.compacted(), logTag, corruption);
+                        || IndexRepair.compacted(segment, named.run(), segments.compacted(), logTag, corruption);
                 if (!usable) {
                     corruption.found(0, "a compacted segment holds no valid batch");
                     continue;
                 }
-                if (Files.size(file) < info.endPosition()) {
+                if (Files.size(file) < segment.endPosition()) {
                     corruption.found(Files.size(file), "a compacted segment is truncated");
                 }
-                Segment segment = Segment.sealed(info, SegmentFile.sealed(files, file));
+
                 segments.compacted(segments.compacted().with(List.of(CompactedSet.Member.of(segment, named.run()))));
             }
         }

@@ -1,11 +1,10 @@
 package io.braid.log.recovery;
 
 import io.braid.log.catalog.CatalogEntry;
-import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.index.PartitionKey;
-import io.braid.log.index.SegmentInfo;
 import io.braid.log.segment.CompactedSet;
+import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.Checkpoint;
@@ -33,16 +32,10 @@ public final class SortedReplay {
      * Applies the batches and then the other entries to tables that do not contain them yet. Returns the number of
      * entries.
      */
-    public static long replay(
-            SegmentStore store,
-            Path file,
-            SegmentInfo info,
-            LogTables tables,
-            int logTag,
-            CorruptionListener corruption)
+    public static long replay(Segment segment, LogTables tables, int logTag, CorruptionListener corruption)
             throws IOException {
-        Replay replay = new Replay(file, info, corruption, tables);
-        SortedFile.forEach(store, file, logTag, replay);
+        Replay replay = new Replay(segment, corruption, tables);
+        SortedFile.forEach(segment.file().store(), segment.file().path(), logTag, replay);
         replay.finish();
         return replay.entries;
     }
@@ -75,8 +68,7 @@ public final class SortedReplay {
     }
 
     private static final class Replay extends PartitionReplay {
-        private final Path file;
-        private final SegmentInfo info;
+        private final Segment segment;
         private final CorruptionListener corruption;
         private final LogTables tables;
         private final List<ByteBuffer> controls = new ArrayList<>();
@@ -86,9 +78,8 @@ public final class SortedReplay {
         private final CRC32C crc = new CRC32C();
         private long entries;
 
-        Replay(Path file, SegmentInfo info, CorruptionListener corruption, LogTables tables) {
-            this.file = file;
-            this.info = info;
+        Replay(Segment segment, CorruptionListener corruption, LogTables tables) {
+            this.segment = segment;
             this.corruption = corruption;
             this.tables = tables;
         }
@@ -126,7 +117,8 @@ public final class SortedReplay {
 
         @Override
         public void onCorruption(long position, String reason) {
-            corruption.found(info.firstLsn(), info.endLsn(), file, position, reason);
+            corruption.found(
+                    segment.firstLsn(), segment.endLsn(), segment.file().path(), position, reason);
         }
 
         void finish() {

@@ -146,16 +146,9 @@ public final class PartitionRetention implements RetentionScan {
                 && revisits.size() <= RetentionProgress.MAX_REVISITS;
         changed = continues ? policy.changedSince(before.policyVersion()).orElse(null) : null;
 
-        List<Segment> all = log.segments().all();
-        UnsealedEvents inMemory = new UnsealedEvents(
-                log.tables().cached(),
-                log.index(),
-                log.firstUnsealed(),
-                all.isEmpty() ? -1 : all.get(all.size() - 1).lastOrdinal(),
-                settings,
-                changed != null && changed.isEmpty() ? before.unsealed() : UnsealedEvents.Checked.NOTHING,
-                before.atMs(),
-                nowMs);
+        UnsealedEvents.Checked checked =
+                changed != null && changed.isEmpty() ? before.unsealed() : UnsealedEvents.Checked.NOTHING;
+        UnsealedEvents inMemory = new UnsealedEvents(log, settings, checked, before.atMs(), nowMs);
         unsealed = inMemory.checked();
         onShortest.accept(inMemory.shortestMs());
         if (leaderEpoch >= 0) {

@@ -20,21 +20,9 @@ import java.util.Optional;
  * <p>The result depends on the batches and the settings, not on earlier decisions, so a restart or failover does not change it.
  * Used by one thread; lookups may block on the disk.
  */
-final class RetentionRule {
+record RetentionRule(PartitionState state, PartitionIndex batches, TimeSearch search, Retention retention) {
     /** A partition may exceed {@code retention.bytes} by up to 1/n so that its log starts at a segment boundary. */
     private static final int ALIGNMENT_SHARE = 4;
-
-    private final PartitionState state;
-    private final PartitionIndex batches;
-    private final TimeSearch search;
-    private final Retention retention;
-
-    RetentionRule(PartitionState state, PartitionIndex batches, TimeSearch search, Retention retention) {
-        this.state = state;
-        this.batches = batches;
-        this.search = search;
-        this.retention = retention;
-    }
 
     /** Returns the log start offset that both limits allow at a time, regardless of open transactions. */
     long logStartOffset(long nowMs) throws IOException {

@@ -5,7 +5,9 @@ import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.MergedKeys;
 import io.braid.log.index.PartitionKey;
 import io.braid.log.rows.RowSort;
+import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionTableSnapshot;
+import java.util.List;
 import org.agrona.collections.IntArrayList;
 
 /**
@@ -50,17 +52,12 @@ final class UnsealedEvents implements MergedKeys.Source {
      * @param lastSegment the ordinal of the newest segment
      * @param checkedMs the time of the check that resulted in {@code before}
      */
-    UnsealedEvents(
-            PartitionTableSnapshot partitions,
-            IndexSnapshot index,
-            int firstSegment,
-            int lastSegment,
-            SettingsLookup settings,
-            Checked before,
-            long checkedMs,
-            long nowMs) {
-        this.partitions = partitions;
-        this.index = index;
+    UnsealedEvents(PartitionRetention.View log, SettingsLookup settings, Checked before, long checkedMs, long nowMs) {
+        List<Segment> all = log.segments().all();
+        int firstSegment = log.firstUnsealed();
+        int lastSegment = all.isEmpty() ? -1 : all.get(all.size() - 1).lastOrdinal();
+        this.partitions = log.tables().cached();
+        this.index = log.index();
         this.settings = settings;
         this.before = before;
         this.due = before.dueMs() < nowMs;

@@ -136,26 +136,18 @@ final class Replacements implements AutoCloseable {
         PartitionState state = partitions.find(key.idMsb(), key.idLsb(), key.partition());
         long liveFrom = liveFrom(state, index.info());
         writer.begin(key, partition.previousSegment(), state == null ? CopyState.NONE : state.copy());
-        index.forEachBatch(new RowCursor(), partition, (row, lsn, baseOffset, offsets, position, size) -> {
-            if (!isDoubtful(index.info().firstSegment(), position)
-                    && holes.get(ObjectFormat.blockOf(position), ObjectFormat.blockOf(position + size - 1) + 1)
-                            .isEmpty()) {
-                ByteBuffer batch = ByteBuffer.allocate(size);
+        index.forEachBatch(new RowCursor(), partition, (row, at) -> {
+            long position = at.position();
+            BitSet lostBlocks =
+                    holes.get(ObjectFormat.blockOf(position), ObjectFormat.blockOf(position + at.sizeBytes() - 1) + 1);
+            if (!isDoubtful(index.info().firstSegment(), position) && lostBlocks.isEmpty()) {
+                ByteBuffer batch = ByteBuffer.allocate(at.sizeBytes());
                 SegmentData.FILE.read(file, batch, position);
-                writer.add(lsn, batch.flip());
+                writer.add(at.lsn(), batch.flip());
             } else {
-                BatchLocation lost = index.batch(row);
-                report(state, Math.max(liveFrom, baseOffset), lost.lastOffset());
+                report(state, Math.max(liveFrom, at.baseOffset()), at.lastOffset());
                 AbortedRanges aborted = state == null ? AbortedRanges.NONE : state.aborted();
-                writer.add(
-                        lsn,
-                        placeholders(
-                                        aborted,
-                                        lost.lastOffset(),
-                                        lost.lastOffset(),
-                                        lost.leaderEpoch(),
-                                        lost.maxTimestamp())
-                                .get(0));
+                writer.add(at.lsn(), placeholder(aborted, at.lastOffset(), at.leaderEpoch(), at.maxTimestamp()));
             }
         });
     }
@@ -231,8 +223,7 @@ final class Replacements implements AutoCloseable {
                     BatchLocation batch = log.index().of(state).floor(last).orElseThrow();
                     writer.add(
                             view.lsnOf(last).orElseThrow(),
-                            placeholders(AbortedRanges.NONE, last, last, batch.leaderEpoch(), batch.maxTimestamp())
-                                    .get(0));
+                            placeholder(AbortedRanges.NONE, last, batch.leaderEpoch(), batch.maxTimestamp()));
                 }
                 if (lacksEnd) {
                     extendToEnd(state, Math.max(last + 1, endIn(previous, key)), endLsn - 1, writer);
@@ -319,15 +310,8 @@ final class Replacements implements AutoCloseable {
         int epoch = Math.max(
                 before.map(BatchLocation::leaderEpoch).orElse(0),
                 state.partition() < PartitionKey.FIRST_MOVED ? epochs.epochAt(lsn) : 0);
-        writer.add(
-                lsn,
-                placeholders(
-                                AbortedRanges.NONE,
-                                last,
-                                last,
-                                epoch,
-                                before.map(BatchLocation::maxTimestamp).orElse(0L))
-                        .get(0));
+        long timestampMs = before.map(BatchLocation::maxTimestamp).orElse(0L);
+        writer.add(lsn, placeholder(AbortedRanges.NONE, last, epoch, timestampMs));
     }
 
     /** Returns whether a later object of the same run has the partition, and therefore still hides its old batches. */
@@ -361,6 +345,10 @@ final class Replacements implements AutoCloseable {
             }
         }
         return List.copyOf(batches.values());
+    }
+
+    private static ByteBuffer placeholder(AbortedRanges aborted, long offset, int epoch, long timestampMs) {
+        return placeholders(aborted, offset, offset, epoch, timestampMs).get(0);
     }
 
     /** Returns the offset below which a partition's batches in a segment were dead anyway. */

@@ -327,17 +327,7 @@ public final class LogTables implements AutoCloseable {
     }
 
     /** The effects of a topic deletion other than the removal of cached rows. */
-    public static final class Deletion {
-        private final Uuid topic;
-        private final int partitions;
-        private final Integer earlierDeletion;
-
-        private Deletion(Uuid topic, int partitions, Integer earlierDeletion) {
-            this.topic = topic;
-            this.partitions = partitions;
-            this.earlierDeletion = earlierDeletion;
-        }
-    }
+    public record Deletion(Uuid topic, int partitions, Integer earlierDeletion) {}
 
     /** Removes a topic. Blocks while it counts the topic's partitions in the runs. */
     public Deletion onTopicDeleted(long idMsb, long idLsb) {

@@ -3,41 +3,20 @@ package io.braid.log.table;
 import io.braid.log.rows.RowView;
 import java.util.function.IntConsumer;
 
-/** A snapshot of the cached rows of a {@link PartitionTable}, with the same row numbers. {@link TableSnapshot} has all partitions. Immutable and thread-safe. */
-public final class PartitionTableSnapshot {
-    private final RowView rows;
-    private final CopyRows.Snapshot copies;
-    private final StreamState[][] streams;
-    private final LinearHash.Buckets byPartition;
-    private final int size;
-    private final int cachedRows;
-    private final int limit;
-
-    PartitionTableSnapshot(
-            RowView rows,
-            CopyRows.Snapshot copies,
-            StreamState[][] streams,
-            LinearHash.Buckets byPartition,
-            int size,
-            int cachedRows,
-            int limit) {
-        this.rows = rows;
-        this.copies = copies;
-        this.streams = streams;
-        this.byPartition = byPartition;
-        this.size = size;
-        this.cachedRows = cachedRows;
-        this.limit = limit;
-    }
-
-    /** Returns the number of partitions, cached or not. */
-    public int size() {
-        return size;
-    }
-
-    public int cachedRows() {
-        return cachedRows;
-    }
+/**
+ * A snapshot of the cached rows of a {@link PartitionTable}, with the same row numbers. {@link TableSnapshot} has all partitions. Immutable and thread-safe.
+ *
+ * @param size the number of partitions, cached or not
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record PartitionTableSnapshot(
+        RowView rows,
+        CopyRows.Snapshot copies,
+        StreamState[][] streams,
+        LinearHash.Buckets byPartition,
+        int size,
+        int cachedRows,
+        int limit) {
 
     /** Returns the row of a cached partition, or -1. */
     int find(long idMsb, long idLsb, int partition) {

@@ -47,15 +47,7 @@ public final class TransactionTable {
             long producerId, short epoch, long firstOffset, boolean hasEnded, long endLsn, long endOffset) {}
 
     /** All transactions of a partition that is about to be removed. Immutable. */
-    public static final class SavedPartition {
-        private final List<Saved> open;
-        private final AbortedRanges aborted;
-
-        private SavedPartition(List<Saved> open, AbortedRanges aborted) {
-            this.open = open;
-            this.aborted = aborted;
-        }
-    }
+    public record SavedPartition(List<Saved> open, AbortedRanges aborted) {}
 
     /**
      * Applies a batch. Non-transactional batches have no effect, and neither have batches that a source's compaction has

@@ -107,11 +107,11 @@ class PackedIndexTest {
         SegmentIndex index = opened.get(0);
         PartitionKey first = index.key(0);
         bytesRead = 0;
-        index.find(first.idMsb(), first.idLsb(), 160_000);
+        index.find(new PartitionKey(first.idMsb(), first.idLsb(), 160_000));
         assertThat(bytesRead).isEqualTo(4096);
 
         for (int partition = 0; partition < 20_000; partition++) {
-            Optional<DirectoryEntry> entry = index.find(1, 2, 16 * partition);
+            Optional<DirectoryEntry> entry = index.find(new PartitionKey(1, 2, 16 * partition));
             if (entry.isPresent()) {
                 index.batch(entry.get().firstRow() + entry.get().batches() - 1);
             }
@@ -178,8 +178,8 @@ class PackedIndexTest {
         }
         for (PartitionKey key : keys.descendingSet()) {
             all.add(index.find(key).orElseThrow());
-            all.add(index.find(key.idMsb(), key.idLsb(), key.partition() - 1));
-            all.add(index.find(key.idMsb(), key.idLsb() + 1, key.partition()));
+            all.add(index.find(new PartitionKey(key.idMsb(), key.idLsb(), key.partition() - 1)));
+            all.add(index.find(new PartitionKey(key.idMsb(), key.idLsb() + 1, key.partition())));
         }
         return all;
     }
@@ -189,7 +189,7 @@ class PackedIndexTest {
         sealSmallBatches(0);
 
         assertThat(opened.get(0).partitions()).isZero();
-        assertThat(opened.get(0).find(1, 2, 0)).isEmpty();
+        assertThat(opened.get(0).find(new PartitionKey(1, 2, 0))).isEmpty();
     }
 
     @Test

@@ -55,15 +55,15 @@ class SegmentIndexTest {
             assertThat(index.partitions()).isEqualTo(count);
             assertThat(index.batches()).isEqualTo(count);
             for (int i = 0; i < count; i++) {
-                DirectoryEntry entry =
-                        index.find(ids[i % 100], -ids[i % 100], i / 100 * 2).orElseThrow();
+                DirectoryEntry entry = index.find(new PartitionKey(ids[i % 100], -ids[i % 100], i / 100 * 2))
+                        .orElseThrow();
                 assertThat(entry.firstOffset()).isEqualTo(i);
                 assertThat(index.batch(entry.firstRow()).position()).isEqualTo(i * 100L);
-                assertThat(index.find(ids[i % 100], -ids[i % 100], i / 100 * 2 + 1))
+                assertThat(index.find(new PartitionKey(ids[i % 100], -ids[i % 100], i / 100 * 2 + 1)))
                         .isEmpty();
             }
-            assertThat(index.find(0, 0, 0)).isEmpty();
-            assertThat(index.find(-1, -1, 0)).isEmpty();
+            assertThat(index.find(new PartitionKey(0, 0, 0))).isEmpty();
+            assertThat(index.find(new PartitionKey(-1, -1, 0))).isEmpty();
             assertVisitsInOrder(index, count);
         }
     }
@@ -134,7 +134,8 @@ class SegmentIndexTest {
     /** Replaces the indexes of {@code run} segments with one merged index. */
     private void merge(Map<Integer, SegmentIndex> opened, SegmentIndexes sealed, int first, int run)
             throws IOException {
-        int previous = opened.get(first).find(1, 1, 0).orElseThrow().previousSegment();
+        int previous =
+                opened.get(first).find(new PartitionKey(1, 1, 0)).orElseThrow().previousSegment();
         SegmentIndexBuilder builder = new SegmentIndexBuilder(first, owner -> previous);
         for (int segment = first; segment < first + run; segment++) {
             builder.addWithoutLsn(
@@ -239,7 +240,7 @@ class SegmentIndexTest {
     void exampleIsReadBack() throws IOException {
         try (SegmentIndex index = SegmentIndex.open(writeExample())) {
             assertThat(index.info()).isEqualTo(new SegmentInfo(5, 5, 50, 53, 790, 1_700_000_001_000L));
-            assertThat(index.find(0x0102030405060708L, 0x1112131415161718L, 1))
+            assertThat(index.find(new PartitionKey(0x0102030405060708L, 0x1112131415161718L, 1)))
                     .contains(new DirectoryEntry(
                             0x0102030405060708L,
                             0x1112131415161718L,
@@ -255,8 +256,8 @@ class SegmentIndexTest {
                             4,
                             4,
                             1));
-            DirectoryEntry entry =
-                    index.find(0x0102030405060708L, 0x1112131415161718L, 1).orElseThrow();
+            DirectoryEntry entry = index.find(new PartitionKey(0x0102030405060708L, 0x1112131415161718L, 1))
+                    .orElseThrow();
             assertThat(index.floor(entry, 9)).isEqualTo(-1);
             assertThat(index.batch(index.floor(entry, 14)))
                     .isEqualTo(new BatchLocation(5, 128, 300, 10, 14, 1, 1_700_000_000_100L));
@@ -291,7 +292,7 @@ class SegmentIndexTest {
 
         try (SegmentIndex index = SegmentIndex.open(file(0))) {
             assertThat(index.partitions()).isZero();
-            assertThat(index.find(1, 1, 1)).isEmpty();
+            assertThat(index.find(new PartitionKey(1, 1, 1))).isEmpty();
             index.forEach(entry -> {
                 throw new AssertionError(entry);
             });

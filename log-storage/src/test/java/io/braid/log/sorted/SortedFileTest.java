@@ -144,8 +144,7 @@ class SortedFileTest {
     /** Checks that a partition is one contiguous range of the file. */
     private static void checkRun(SegmentIndex index, PartitionKey key, List<Entry> wanted, byte[] bytes)
             throws IOException {
-        DirectoryEntry entry =
-                index.find(key.idMsb(), key.idLsb(), key.partition()).orElseThrow();
+        DirectoryEntry entry = index.find(key).orElseThrow();
         assertThat(entry.batches()).isEqualTo(wanted.size());
         long at = index.batch(entry.firstRow()).position();
         for (int i = 0; i < wanted.size(); i++) {
