@@ -88,7 +88,7 @@ public final class Client implements RequestSender, AutoCloseable {
 
     /** Starts work on this client's executor if the caller is the event loop, and otherwise immediately. */
     public <T> CompletableFuture<T> offLoop(Supplier<CompletableFuture<T>> work) {
-        return start(work, isOnLoop() ? Runnable::run : threads);
+        return start(work, isOnLoop() ? threads : Runnable::run);
     }
 
     /** Starts work on the event loop, immediately if the caller runs there. */
