@@ -51,7 +51,7 @@ class KerberosLoginTest {
         }
         realm.init(); // also configures the realm for this JVM
         realm.start();
-        for (String principal : List.of(SERVICE, "alice@" + REALM, "admin/ops@" + REALM)) {
+        for (String principal : List.of(SERVICE, "alice@" + REALM, "admin/ops@" + REALM, "web/one@" + REALM)) {
             realm.createPrincipal(principal);
             realm.exportPrincipal(principal, keytab(principal));
         }
@@ -64,7 +64,7 @@ class KerberosLoginTest {
                 "sasl.kerberos.service.name",
                 "kafka",
                 "sasl.kerberos.principal.to.local.rules",
-                "RULE:[2:$1-$2](.*-ops)s/-ops//,DEFAULT",
+                "RULE:[2:$1-$2](.*-ops)s/-ops//,RULE:[2:$1/$2](web/.*),DEFAULT",
                 "listener.name.sasl_plaintext.gssapi.sasl.jaas.config",
                 login(SERVICE),
                 "authorizer.class.name",
@@ -97,6 +97,14 @@ class KerberosLoginTest {
         CommandLineRun alice = run("alice@" + REALM, "topics", "list");
         assertThat(alice.out()).isEqualTo("t\n");
         assertThat(run("alice@" + REALM, "topics", "delete", "t").code()).isEqualTo(ExitCode.FAILED);
+    }
+
+    /** The rule for this principal yields a name with a slash, which is not a valid user name. */
+    @Test
+    void principalWithoutUserIsRejected() throws Exception {
+        CommandLineRun unmapped = run("web/one@" + REALM, "topics", "list");
+        assertThat(unmapped.code()).isNotZero();
+        assertThat(unmapped.err()).contains("invalid credentials with SASL mechanism GSSAPI");
     }
 
     @Test

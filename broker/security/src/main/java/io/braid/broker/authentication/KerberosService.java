@@ -13,6 +13,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.internals.SecurityManagerCompatibility;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.authenticator.LoginManager;
@@ -90,85 +91,32 @@ final class KerberosService implements AutoCloseable {
         SaslServerCallbackHandler responses = new SaslServerCallbackHandler();
         responses.configure(configs, SaslConfigs.GSSAPI_MECHANISM, List.of());
         try {
-            SaslServer server = SecurityManagerCompatibility.get()
+            return SecurityManagerCompatibility.get()
                     .callAs(
                             login.subject(),
                             () -> Sasl.createSaslServer(
                                     SaslConfigs.GSSAPI_MECHANISM, name.serviceName(), null, configs, responses));
-            return new UserMappingServer(server);
+
         } catch (CompletionException e) {
             throw new SaslException("cannot create a SASL server for " + name + ": " + e.getCause(), e.getCause());
+        }
+    }
+
+    /**
+     * Maps a client's Kerberos principal to a user name.
+     *
+     * @throws SaslAuthenticationException if the rules give it no valid name
+     */
+    String user(String principal) {
+        try {
+            return users.shortName(KerberosName.parse(principal));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new SaslAuthenticationException("cannot map " + principal + " to a user name: " + e.getMessage(), e);
         }
     }
 
     @Override
     public void close() {
         login.release();
-    }
-
-    /** Wraps a SASL server and maps the client's Kerberos principal to a user name. */
-    private final class UserMappingServer implements SaslServer {
-        private final SaslServer server;
-
-        UserMappingServer(SaslServer server) {
-            this.server = server;
-        }
-
-        @Override
-        public String getMechanismName() {
-            return server.getMechanismName();
-        }
-
-        @Override
-        public byte[] evaluateResponse(byte[] response) throws SaslException {
-            byte[] reply = server.evaluateResponse(response);
-            if (server.isComplete()) {
-                user();
-            }
-            return reply;
-        }
-
-        private String user() throws SaslException {
-            try {
-                return users.shortName(KerberosName.parse(server.getAuthorizationID()));
-            } catch (IOException | IllegalArgumentException e) {
-                throw new SaslException(
-                        "cannot map " + server.getAuthorizationID() + " to a user name: " + e.getMessage(), e);
-            }
-        }
-
-        @Override
-        public boolean isComplete() {
-            return server.isComplete();
-        }
-
-        @Override
-        public String getAuthorizationID() {
-            try {
-                return user();
-            } catch (SaslException e) {
-                throw new IllegalStateException(e); // The mapping was already checked when authentication completed.
-            }
-        }
-
-        @Override
-        public byte[] unwrap(byte[] incoming, int offset, int length) throws SaslException {
-            return server.unwrap(incoming, offset, length);
-        }
-
-        @Override
-        public byte[] wrap(byte[] outgoing, int offset, int length) throws SaslException {
-            return server.wrap(outgoing, offset, length);
-        }
-
-        @Override
-        public Object getNegotiatedProperty(String property) {
-            return server.getNegotiatedProperty(property);
-        }
-
-        @Override
-        public void dispose() throws SaslException {
-            server.dispose();
-        }
     }
 }

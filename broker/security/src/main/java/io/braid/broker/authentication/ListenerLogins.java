@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
@@ -40,10 +41,11 @@ public final class ListenerLogins implements AutoCloseable {
      *
      * @param user the user name for the log; empty if it is not known
      * @param unchanged whether the user still has the credentials that the server checked
+     * @param toUser maps the identity that the server authenticated to a user name
      */
-    record Attempt(SaslServer server, Supplier<String> user, BooleanSupplier unchanged) {
-        Attempt(SaslServer server, Supplier<String> user) {
-            this(server, user, () -> true);
+    record Attempt(SaslServer server, Supplier<String> user, BooleanSupplier unchanged, UnaryOperator<String> toUser) {
+        Attempt(SaslServer server, Supplier<String> user, BooleanSupplier unchanged) {
+            this(server, user, unchanged, UnaryOperator.identity());
         }
     }
 
@@ -151,7 +153,8 @@ public final class ListenerLogins implements AutoCloseable {
         kerberos = Optional.of(service);
         return () -> {
             SaslServer server = service.newServer();
-            return new Attempt(server, () -> server.isComplete() ? server.getAuthorizationID() : "");
+            return new Attempt(
+                    server, () -> server.isComplete() ? server.getAuthorizationID() : "", () -> true, service::user);
         };
     }
 
@@ -169,7 +172,7 @@ public final class ListenerLogins implements AutoCloseable {
         tokens = Optional.of(validator);
         return () -> {
             TokenCheck check = new TokenCheck(validator);
-            return new Attempt(new OAuthBearerSaslServer(check), check::user);
+            return new Attempt(new OAuthBearerSaslServer(check), check::user, () -> true);
         };
     }
 

@@ -93,8 +93,8 @@ final class Login {
 
     /** Returns the client's principal, which must not change during the lifetime of the connection. */
     synchronized Principal principal(ConnectionState connection) {
-        Principal principal =
-                new Principal(Principal.ANONYMOUS.type(), attempt.server().getAuthorizationID());
+        String user = attempt.toUser().apply(attempt.server().getAuthorizationID());
+        Principal principal = new Principal(Principal.ANONYMOUS.type(), user);
         SaslLimits.checkUser(principal.name());
         if (before.isPresent() && !connection.principal().equals(principal)) {
             throw new SaslAuthenticationException("the client previously authenticated as " + connection.principal());
