@@ -1,5 +1,6 @@
 package io.braid.broker.config;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -142,6 +143,15 @@ public final class ListenerConfig {
     public ConfigProblem problem(ConfigKey<?> key, String reason) {
         ConfigKey<?> given = key.named(nameOf(key));
         return new ConfigProblem(given.name(), given.shown(values.text(given)), reason);
+    }
+
+    /** Returns a failure whose one-line message describes a {@link #problem}. */
+    public IOException unusable(ConfigKey<?> key, String reason) {
+        return unusable(key, reason, null);
+    }
+
+    public IOException unusable(ConfigKey<?> key, String reason, Throwable cause) {
+        return new IOException(problem(key, reason).message(), cause);
     }
 
     /** Returns the settings in the form that Kafka's security classes expect. */

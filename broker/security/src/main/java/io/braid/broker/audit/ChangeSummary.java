@@ -8,7 +8,6 @@ import io.braid.protocol.page.DeletePrefixResponse;
 import io.braid.quorum.message.SubmitCommandRequest;
 import io.braid.quorum.message.SubmitCommandResponse;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -83,7 +82,169 @@ final class ChangeSummary {
     /** The maximum number of resources listed for one request. */
     private static final int MAX_LISTED = 20;
 
+    private static final Map<Class<?>, Function<ApiMessage, String>> KAFKA_REQUESTS = Map.ofEntries(
+            row(CreateTopicsRequestData.class, create -> list(create.topics(), topic -> topic.name())),
+            row(
+                    DeleteTopicsRequestData.class,
+                    delete -> delete.topics().isEmpty()
+                            ? list(delete.topicNames(), name -> name)
+                            : list(
+                                    delete.topics(),
+                                    topic -> topic.name() == null
+                                            ? topic.topicId().toString()
+                                            : topic.name())),
+            row(
+                    CreatePartitionsRequestData.class,
+                    grow -> list(grow.topics(), topic -> topic.name() + " to " + topic.count())),
+            row(DeleteRecordsRequestData.class, delete -> list(delete.topics(), topic -> topic.name())),
+            row(DeleteGroupsRequestData.class, delete -> list(delete.groupsNames(), name -> name)),
+            row(
+                    OffsetDeleteRequestData.class,
+                    delete -> delete.groupId() + ": " + list(delete.topics(), topic -> topic.name())),
+            row(
+                    AlterShareGroupOffsetsRequestData.class,
+                    alter -> alter.groupId() + ": " + list(alter.topics(), topic -> topic.topicName())),
+            row(
+                    DeleteShareGroupOffsetsRequestData.class,
+                    delete -> delete.groupId() + ": " + list(delete.topics(), topic -> topic.topicName())),
+            row(
+                    CreateAclsRequestData.class,
+                    create -> list(
+                            create.creations(),
+                            acl -> acl(
+                                    acl.principal(),
+                                    acl.permissionType(),
+                                    acl.operation(),
+                                    acl.resourceType(),
+                                    acl.resourcePatternType(),
+                                    acl.resourceName(),
+                                    acl.host()))),
+            row(
+                    DeleteAclsRequestData.class,
+                    delete -> list(
+                            delete.filters(),
+                            acl -> acl(
+                                    acl.principalFilter(),
+                                    acl.permissionType(),
+                                    acl.operation(),
+                                    acl.resourceTypeFilter(),
+                                    acl.patternTypeFilter(),
+                                    acl.resourceNameFilter(),
+                                    acl.hostFilter()))),
+            row(
+                    WriteTxnMarkersRequestData.class,
+                    end -> list(
+                            end.markers(),
+                            marker -> (marker.transactionResult() ? "commit" : "abort") + " producer "
+                                    + marker.producerId()
+                                    + " in "
+                                    + list(
+                                            marker.topics(),
+                                            topic -> topic.name() + " ["
+                                                    + list(topic.partitionIndexes(), String::valueOf) + "]"))),
+            row(
+                    AlterConfigsRequestData.class,
+                    alter -> list(
+                            alter.resources(),
+                            of -> resource(of.resourceType(), of.resourceName()) + " "
+                                    + list(of.configs(), config -> config.name()))),
+            row(
+                    IncrementalAlterConfigsRequestData.class,
+                    alter -> list(
+                            alter.resources(),
+                            of -> resource(of.resourceType(), of.resourceName()) + " "
+                                    + list(of.configs(), config -> config.name()))),
+            row(
+                    AlterClientQuotasRequestData.class,
+                    alter -> list(
+                            alter.entries(),
+                            of -> list(of.entity(), part -> part.entityType() + "=" + part.entityName()) + " "
+                                    + list(of.ops(), op -> op.key() + "=" + (op.remove() ? "" : op.value())))),
+            row(AlterUserScramCredentialsRequestData.class, ChangeSummary::scramUsers),
+            row(
+                    CreateDelegationTokenRequestData.class,
+                    create -> "renewers [" + list(create.renewers(), renewer -> renewer.principalName()) + "]"),
+            row(RenewDelegationTokenRequestData.class, renew -> "period " + renew.renewPeriodMs() + " ms"),
+            row(ExpireDelegationTokenRequestData.class, expire -> "period " + expire.expiryTimePeriodMs() + " ms"),
+            row(AlterPartitionReassignmentsRequestData.class, alter -> list(alter.topics(), topic -> topic.name())),
+            row(
+                    ElectLeadersRequestData.class,
+                    elect -> elect.topicPartitions() == null
+                            ? "all"
+                            : list(elect.topicPartitions(), topic -> topic.topic())),
+            row(
+                    AddRaftVoterRequestData.class,
+                    add -> "controller " + add.voterId() + " at "
+                            + list(add.listeners(), listener -> listener.host() + ":" + listener.port())),
+            row(RemoveRaftVoterRequestData.class, remove -> "controller " + remove.voterId()),
+            row(
+                    UpdateFeaturesRequestData.class,
+                    update -> list(update.featureUpdates(), of -> of.feature() + "=" + of.maxVersionLevel())),
+            row(UnregisterBrokerRequestData.class, unregister -> "broker " + unregister.brokerId()),
+            row(UnregisterControllerRequestData.class, unregister -> "controller " + unregister.controllerId()),
+            row(
+                    AlterReplicaLogDirsRequestData.class,
+                    alter ->
+                            list(alter.dirs(), dir -> list(dir.topics(), topic -> topic.name()) + " to " + dir.path())),
+            row(StreamsGroupTopologyDescriptionUpdateRequestData.class, update -> update.groupId()));
+
+    private static final Map<Class<?>, Function<ApiMessage, Map<Errors, Integer>>> KAFKA_RESULTS = Map.ofEntries(
+            row(CreateTopicsResponseData.class, created -> count(created.topics(), result -> result.errorCode())),
+            row(DeleteTopicsResponseData.class, deleted -> count(deleted.responses(), result -> result.errorCode())),
+            row(CreatePartitionsResponseData.class, grown -> count(grown.results(), result -> result.errorCode())),
+            row(
+                    DeleteRecordsResponseData.class,
+                    deleted -> count(
+                            deleted.topics().stream()
+                                    .flatMap(topic -> topic.partitions().stream())
+                                    .toList(),
+                            result -> result.errorCode())),
+            row(DeleteGroupsResponseData.class, deleted -> count(deleted.results(), result -> result.errorCode())),
+            row(OffsetDeleteResponseData.class, deleted -> one(deleted.errorCode())),
+            row(AlterShareGroupOffsetsResponseData.class, altered -> one(altered.errorCode())),
+            row(DeleteShareGroupOffsetsResponseData.class, deleted -> one(deleted.errorCode())),
+            row(CreateAclsResponseData.class, created -> count(created.results(), result -> result.errorCode())),
+            row(DeleteAclsResponseData.class, deleted -> count(deleted.filterResults(), result -> result.errorCode())),
+            row(
+                    WriteTxnMarkersResponseData.class,
+                    ended -> count(
+                            ended.markers().stream()
+                                    .flatMap(marker -> marker.topics().stream())
+                                    .flatMap(topic -> topic.partitions().stream())
+                                    .toList(),
+                            result -> result.errorCode())),
+            row(AlterConfigsResponseData.class, altered -> count(altered.responses(), result -> result.errorCode())),
+            row(
+                    IncrementalAlterConfigsResponseData.class,
+                    altered -> count(altered.responses(), result -> result.errorCode())),
+            row(AlterClientQuotasResponseData.class, altered -> count(altered.entries(), result -> result.errorCode())),
+            row(
+                    AlterUserScramCredentialsResponseData.class,
+                    altered -> count(altered.results(), result -> result.errorCode())),
+            row(CreateDelegationTokenResponseData.class, token -> one(token.errorCode())),
+            row(RenewDelegationTokenResponseData.class, token -> one(token.errorCode())),
+            row(ExpireDelegationTokenResponseData.class, token -> one(token.errorCode())),
+            row(AlterPartitionReassignmentsResponseData.class, altered -> one(altered.errorCode())),
+            row(ElectLeadersResponseData.class, elected -> one(elected.errorCode())),
+            row(AddRaftVoterResponseData.class, added -> one(added.errorCode())),
+            row(RemoveRaftVoterResponseData.class, removed -> one(removed.errorCode())),
+            row(UpdateFeaturesResponseData.class, updated -> one(updated.errorCode())),
+            row(UnregisterBrokerResponseData.class, unregistered -> one(unregistered.errorCode())),
+            row(UnregisterControllerResponseData.class, unregistered -> one(unregistered.errorCode())),
+            row(
+                    AlterReplicaLogDirsResponseData.class,
+                    altered -> count(
+                            altered.results().stream()
+                                    .flatMap(topic -> topic.partitions().stream())
+                                    .toList(),
+                            result -> result.errorCode())),
+            row(StreamsGroupTopologyDescriptionUpdateResponseData.class, updated -> one(updated.errorCode())));
+
     private ChangeSummary() {}
+
+    private static <M, R> Map.Entry<Class<?>, Function<ApiMessage, R>> row(Class<M> type, Function<M, R> summary) {
+        return Map.entry(type, summary.compose(type::cast));
+    }
 
     static String of(ApiMessage request) {
         return describe(request) + (isValidateOnly(request) ? " (validate only)" : "");
@@ -98,134 +259,12 @@ final class ChangeSummary {
     }
 
     private static String describe(ApiMessage request) {
-        if (request instanceof CreateTopicsRequestData create) {
-            return list(create.topics(), topic -> topic.name());
-        }
-        if (request instanceof DeleteTopicsRequestData delete) {
-            return delete.topics().isEmpty()
-                    ? list(delete.topicNames(), name -> name)
-                    : list(
-                            delete.topics(),
-                            topic -> topic.name() == null ? topic.topicId().toString() : topic.name());
-        }
-        if (request instanceof CreatePartitionsRequestData grow) {
-            return list(grow.topics(), topic -> topic.name() + " to " + topic.count());
-        }
-        if (request instanceof DeleteRecordsRequestData delete) {
-            return list(delete.topics(), topic -> topic.name());
-        }
-        if (request instanceof DeleteGroupsRequestData delete) {
-            return list(delete.groupsNames(), name -> name);
-        }
-        if (request instanceof OffsetDeleteRequestData delete) {
-            return delete.groupId() + ": " + list(delete.topics(), topic -> topic.name());
-        }
-        if (request instanceof AlterShareGroupOffsetsRequestData alter) {
-            return alter.groupId() + ": " + list(alter.topics(), topic -> topic.topicName());
-        }
-        if (request instanceof DeleteShareGroupOffsetsRequestData delete) {
-            return delete.groupId() + ": " + list(delete.topics(), topic -> topic.topicName());
-        }
-        if (request instanceof CreateAclsRequestData create) {
-            return list(
-                    create.creations(),
-                    acl -> acl(
-                            acl.principal(),
-                            acl.permissionType(),
-                            acl.operation(),
-                            acl.resourceType(),
-                            acl.resourcePatternType(),
-                            acl.resourceName(),
-                            acl.host()));
-        }
-        if (request instanceof DeleteAclsRequestData delete) {
-            return list(
-                    delete.filters(),
-                    acl -> acl(
-                            acl.principalFilter(),
-                            acl.permissionType(),
-                            acl.operation(),
-                            acl.resourceTypeFilter(),
-                            acl.patternTypeFilter(),
-                            acl.resourceNameFilter(),
-                            acl.hostFilter()));
-        }
-        if (request instanceof WriteTxnMarkersRequestData end) {
-            return list(
-                    end.markers(),
-                    marker -> (marker.transactionResult() ? "commit" : "abort") + " producer " + marker.producerId()
-                            + " in "
-                            + list(
-                                    marker.topics(),
-                                    topic -> topic.name() + " [" + list(topic.partitionIndexes(), String::valueOf)
-                                            + "]"));
-        }
-        return ofSettings(request);
+        return KAFKA_REQUESTS
+                .getOrDefault(request.getClass(), ChangeSummary::describeOther)
+                .apply(request);
     }
 
-    private static String ofSettings(ApiMessage request) {
-        if (request instanceof AlterConfigsRequestData alter) {
-            return list(
-                    alter.resources(),
-                    of -> resource(of.resourceType(), of.resourceName()) + " "
-                            + list(of.configs(), config -> config.name()));
-        }
-        if (request instanceof IncrementalAlterConfigsRequestData alter) {
-            return list(
-                    alter.resources(),
-                    of -> resource(of.resourceType(), of.resourceName()) + " "
-                            + list(of.configs(), config -> config.name()));
-        }
-        if (request instanceof AlterClientQuotasRequestData alter) {
-            return list(
-                    alter.entries(),
-                    of -> list(of.entity(), part -> part.entityType() + "=" + part.entityName()) + " "
-                            + list(of.ops(), op -> op.key() + "=" + (op.remove() ? "" : op.value())));
-        }
-        if (request instanceof AlterUserScramCredentialsRequestData alter) {
-            String set = list(alter.upsertions(), user -> user.name());
-            String deleted = list(alter.deletions(), user -> user.name());
-            return Stream.of(set.isEmpty() ? "" : "set " + set, deleted.isEmpty() ? "" : "deleted " + deleted)
-                    .filter(text -> !text.isEmpty())
-                    .collect(Collectors.joining(" "));
-        }
-        if (request instanceof CreateDelegationTokenRequestData create) {
-            return "renewers [" + list(create.renewers(), renewer -> renewer.principalName()) + "]";
-        }
-        if (request instanceof RenewDelegationTokenRequestData renew) {
-            return "period " + renew.renewPeriodMs() + " ms";
-        }
-        if (request instanceof ExpireDelegationTokenRequestData expire) {
-            return "period " + expire.expiryTimePeriodMs() + " ms";
-        }
-        if (request instanceof AlterPartitionReassignmentsRequestData alter) {
-            return list(alter.topics(), topic -> topic.name());
-        }
-        if (request instanceof ElectLeadersRequestData elect) {
-            return elect.topicPartitions() == null ? "all" : list(elect.topicPartitions(), topic -> topic.topic());
-        }
-        if (request instanceof AddRaftVoterRequestData add) {
-            return "controller " + add.voterId() + " at "
-                    + list(add.listeners(), listener -> listener.host() + ":" + listener.port());
-        }
-        if (request instanceof RemoveRaftVoterRequestData remove) {
-            return "controller " + remove.voterId();
-        }
-        if (request instanceof UpdateFeaturesRequestData update) {
-            return list(update.featureUpdates(), of -> of.feature() + "=" + of.maxVersionLevel());
-        }
-        if (request instanceof UnregisterBrokerRequestData unregister) {
-            return "broker " + unregister.brokerId();
-        }
-        if (request instanceof UnregisterControllerRequestData unregister) {
-            return "controller " + unregister.controllerId();
-        }
-        if (request instanceof AlterReplicaLogDirsRequestData alter) {
-            return list(alter.dirs(), dir -> list(dir.topics(), topic -> topic.name()) + " to " + dir.path());
-        }
-        if (request instanceof StreamsGroupTopologyDescriptionUpdateRequestData update) {
-            return update.groupId();
-        }
+    private static String describeOther(ApiMessage request) {
         if (request instanceof SubmitCommandRequest submit) {
             try {
                 return ProposalCodec.decode(submit.proposal()).command().toString();
@@ -236,6 +275,14 @@ final class ChangeSummary {
         return request instanceof VendorMessage vendor
                 ? vendor.summary()
                 : request.getClass().getSimpleName();
+    }
+
+    private static String scramUsers(AlterUserScramCredentialsRequestData alter) {
+        String set = list(alter.upsertions(), user -> user.name());
+        String deleted = list(alter.deletions(), user -> user.name());
+        return Stream.of(set.isEmpty() ? "" : "set " + set, deleted.isEmpty() ? "" : "deleted " + deleted)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 
     private static <T> String list(Collection<T> all, Function<T, String> name) {
@@ -263,104 +310,12 @@ final class ChangeSummary {
 
     /** Counts the error codes in a response. Returns an empty map if the response reports no results. */
     static Map<Errors, Integer> results(ApiMessage response) {
-        if (response instanceof CreateTopicsResponseData created) {
-            return count(created.topics(), result -> result.errorCode());
-        }
-        if (response instanceof DeleteTopicsResponseData deleted) {
-            return count(deleted.responses(), result -> result.errorCode());
-        }
-        if (response instanceof CreatePartitionsResponseData grown) {
-            return count(grown.results(), result -> result.errorCode());
-        }
-        if (response instanceof DeleteRecordsResponseData deleted) {
-            return count(
-                    deleted.topics().stream()
-                            .flatMap(topic -> topic.partitions().stream())
-                            .toList(),
-                    result -> result.errorCode());
-        }
-        if (response instanceof DeleteGroupsResponseData deleted) {
-            return count(deleted.results(), result -> result.errorCode());
-        }
-        if (response instanceof OffsetDeleteResponseData deleted) {
-            return count(List.of(deleted), result -> result.errorCode());
-        }
-        if (response instanceof AlterShareGroupOffsetsResponseData altered) {
-            return count(List.of(altered), result -> result.errorCode());
-        }
-        if (response instanceof DeleteShareGroupOffsetsResponseData deleted) {
-            return count(List.of(deleted), result -> result.errorCode());
-        }
-        if (response instanceof CreateAclsResponseData created) {
-            return count(created.results(), result -> result.errorCode());
-        }
-        if (response instanceof DeleteAclsResponseData deleted) {
-            return count(deleted.filterResults(), result -> result.errorCode());
-        }
-        if (response instanceof WriteTxnMarkersResponseData ended) {
-            return count(
-                    ended.markers().stream()
-                            .flatMap(marker -> marker.topics().stream())
-                            .flatMap(topic -> topic.partitions().stream())
-                            .toList(),
-                    result -> result.errorCode());
-        }
-        return resultsOfSettings(response);
+        return KAFKA_RESULTS
+                .getOrDefault(response.getClass(), ChangeSummary::otherResults)
+                .apply(response);
     }
 
-    private static Map<Errors, Integer> resultsOfSettings(ApiMessage response) {
-        if (response instanceof AlterConfigsResponseData altered) {
-            return count(altered.responses(), result -> result.errorCode());
-        }
-        if (response instanceof IncrementalAlterConfigsResponseData altered) {
-            return count(altered.responses(), result -> result.errorCode());
-        }
-        if (response instanceof AlterClientQuotasResponseData altered) {
-            return count(altered.entries(), result -> result.errorCode());
-        }
-        if (response instanceof AlterUserScramCredentialsResponseData altered) {
-            return count(altered.results(), result -> result.errorCode());
-        }
-        if (response instanceof CreateDelegationTokenResponseData token) {
-            return Map.of(Errors.forCode(token.errorCode()), 1);
-        }
-        if (response instanceof RenewDelegationTokenResponseData token) {
-            return Map.of(Errors.forCode(token.errorCode()), 1);
-        }
-        if (response instanceof ExpireDelegationTokenResponseData token) {
-            return Map.of(Errors.forCode(token.errorCode()), 1);
-        }
-        if (response instanceof AlterPartitionReassignmentsResponseData altered) {
-            return count(List.of(altered), result -> result.errorCode());
-        }
-        if (response instanceof ElectLeadersResponseData elected) {
-            return count(List.of(elected), result -> result.errorCode());
-        }
-        if (response instanceof AddRaftVoterResponseData added) {
-            return count(List.of(added), result -> result.errorCode());
-        }
-        if (response instanceof RemoveRaftVoterResponseData removed) {
-            return count(List.of(removed), result -> result.errorCode());
-        }
-        if (response instanceof UpdateFeaturesResponseData updated) {
-            return count(List.of(updated), result -> result.errorCode());
-        }
-        if (response instanceof UnregisterBrokerResponseData unregistered) {
-            return count(List.of(unregistered), result -> result.errorCode());
-        }
-        if (response instanceof UnregisterControllerResponseData unregistered) {
-            return count(List.of(unregistered), result -> result.errorCode());
-        }
-        if (response instanceof AlterReplicaLogDirsResponseData altered) {
-            return count(
-                    altered.results().stream()
-                            .flatMap(topic -> topic.partitions().stream())
-                            .toList(),
-                    result -> result.errorCode());
-        }
-        if (response instanceof StreamsGroupTopologyDescriptionUpdateResponseData updated) {
-            return count(List.of(updated), result -> result.errorCode());
-        }
+    private static Map<Errors, Integer> otherResults(ApiMessage response) {
         if (response instanceof DeletePrefixResponse deleted) {
             return deleted.error() == Errors.NONE
                     ? Map.of(Errors.NONE, deleted.deleted(), Errors.TOPIC_AUTHORIZATION_FAILED, deleted.denied())
@@ -372,6 +327,10 @@ final class ChangeSummary {
         return response instanceof SubmitCommandResponse submitted
                 ? Map.of(submitted.result().error(), 1)
                 : Map.of();
+    }
+
+    private static Map<Errors, Integer> one(short code) {
+        return Map.of(Errors.forCode(code), 1);
     }
 
     private static <T> Map<Errors, Integer> count(Collection<T> results, Function<T, Short> code) {

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
@@ -125,59 +127,47 @@ final class AlterUserScramCredentialsHandler
         return response(results);
     }
 
-    /** Computes the new credential for one mechanism of a user; an empty credential means deletion. */
-    private interface Change {
-        Map.Entry<ScramMechanism, Optional<ScramCredential>> make() throws RejectedChangeException;
-    }
-
-    private static final class RejectedChangeException extends Exception {
-        private static final long serialVersionUID = 1L;
-        private final transient ApiError error;
-
-        RejectedChangeException(Errors error, String message) {
-            super(message);
-            this.error = new ApiError(error, message);
-        }
-    }
-
+    /**
+     * Adds a change to {@code changes}, or its rejection to {@code results}.
+     *
+     * @param change computes the new credential for one mechanism, which is empty for a deletion, or throws an {@link ApiException}
+     */
     private static void addChange(
             String user,
             Map<String, ApiError> results,
             Map<String, Map<ScramMechanism, Optional<ScramCredential>>> changes,
-            Change change) {
+            Supplier<Map.Entry<ScramMechanism, Optional<ScramCredential>>> change) {
         if (results.containsKey(user) && !changes.containsKey(user)) {
             return; // An earlier change for this user was invalid.
         }
         try {
-            Map.Entry<ScramMechanism, Optional<ScramCredential>> created = change.make();
+            Map.Entry<ScramMechanism, Optional<ScramCredential>> created = change.get();
             if (changes.computeIfAbsent(user, name -> new EnumMap<>(ScramMechanism.class))
                             .putIfAbsent(created.getKey(), created.getValue())
                     != null) {
-                throw new RejectedChangeException(
-                        Errors.DUPLICATE_RESOURCE, "A user credential cannot be altered twice in the same request");
+                throw Errors.DUPLICATE_RESOURCE.exception(
+                        "A user credential cannot be altered twice in the same request");
             }
             results.put(user, ApiError.NONE);
-        } catch (RejectedChangeException e) {
+        } catch (ApiException e) {
             changes.remove(user);
-            results.put(user, e.error);
+            results.put(user, new ApiError(Errors.forException(e), e.getMessage()));
         }
     }
 
     private static Map.Entry<ScramMechanism, Optional<ScramCredential>> deleted(
-            ClusterImage image, ScramCredentialDeletion deletion) throws RejectedChangeException {
+            ClusterImage image, ScramCredentialDeletion deletion) {
         ScramMechanism mechanism = mechanism(deletion.name(), deletion.mechanism());
         if (ScramUsers.credential(image, deletion.name(), mechanism).isEmpty()) {
-            throw new RejectedChangeException(
-                    Errors.RESOURCE_NOT_FOUND, "Attempt to delete a user credential that does not exist");
+            throw Errors.RESOURCE_NOT_FOUND.exception("Attempt to delete a user credential that does not exist");
         }
         return Map.entry(mechanism, Optional.empty());
     }
 
-    private static Map.Entry<ScramMechanism, Optional<ScramCredential>> set(ScramCredentialUpsertion upsertion)
-            throws RejectedChangeException {
+    private static Map.Entry<ScramMechanism, Optional<ScramCredential>> set(ScramCredentialUpsertion upsertion) {
         ScramMechanism mechanism = mechanism(upsertion.name(), upsertion.mechanism());
         if (upsertion.iterations() < mechanism.minIterations()) {
-            throw new RejectedChangeException(Errors.UNACCEPTABLE_CREDENTIAL, "Too few iterations");
+            throw Errors.UNACCEPTABLE_CREDENTIAL.exception("Too few iterations");
         }
         try {
             SaslLimits.checkUser(upsertion.name());
@@ -192,19 +182,18 @@ final class AlterUserScramCredentialsHandler
                             formatter.serverKey(upsertion.saltedPassword()),
                             upsertion.iterations())));
         } catch (ExplainedFailureException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new RejectedChangeException(Errors.UNACCEPTABLE_CREDENTIAL, String.valueOf(e.getMessage()));
+            throw Errors.UNACCEPTABLE_CREDENTIAL.exception(String.valueOf(e.getMessage()));
         }
     }
 
-    private static ScramMechanism mechanism(String user, byte type) throws RejectedChangeException {
+    private static ScramMechanism mechanism(String user, byte type) {
         if (user.isEmpty()) {
-            throw new RejectedChangeException(Errors.UNACCEPTABLE_CREDENTIAL, "Username must not be empty");
+            throw Errors.UNACCEPTABLE_CREDENTIAL.exception("Username must not be empty");
         }
         return Stream.of(ScramMechanism.values())
                 .filter(mechanism -> mechanism.type() == type)
                 .findFirst()
-                .orElseThrow(() ->
-                        new RejectedChangeException(Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism"));
+                .orElseThrow(() -> Errors.UNSUPPORTED_SASL_MECHANISM.exception("Unknown SCRAM mechanism"));
     }
 
     private static AlterUserScramCredentialsResponseData response(Map<String, ApiError> results) {

@@ -2,10 +2,10 @@ package io.braid.broker.authentication;
 
 import java.net.InetAddress;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
 
 /**
  * Slows down password guessing, per user name and client address. Each failure doubles the delay of the responses, up
@@ -57,14 +57,7 @@ public final class FailedLogins {
     }
 
     private final long firstDelayNs;
-    private final Map<Source, Failures> failures = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Source, Failures> eldest) {
-            return size() > MAX_ENTRIES;
-        }
-    };
+    private final Cache<Source, Failures> failures = new LRUCache<>(MAX_ENTRIES);
 
     FailedLogins(long firstDelayMs) {
         this.firstDelayNs = TimeUnit.MILLISECONDS.toNanos(firstDelayMs);

@@ -52,8 +52,7 @@ final class KerberosService implements AutoCloseable {
         try {
             users = KerberosShortNamer.fromUnparsedRules(defaultRealm(), rules);
         } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    config.problem(SaslKeys.KERBEROS_USERS, e.getMessage()).message(), e);
+            throw config.unusable(SaslKeys.KERBEROS_USERS, e.getMessage(), e);
         }
         LoginManager login = null;
         try {
@@ -67,10 +66,7 @@ final class KerberosService implements AutoCloseable {
             if (login != null) {
                 login.release();
             }
-            throw new IOException(
-                    config.problem(SaslKeys.JAAS, "the Kerberos login of the node failed: " + e.getMessage())
-                            .message(),
-                    e);
+            throw config.unusable(SaslKeys.JAAS, "the Kerberos login of the node failed: " + e.getMessage(), e);
         }
     }
 

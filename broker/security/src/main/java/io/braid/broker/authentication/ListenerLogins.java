@@ -145,10 +145,8 @@ public final class ListenerLogins implements AutoCloseable {
 
     private Mechanism kerberos() throws IOException {
         JaasContext jaas = context(SaslConfigs.GSSAPI_MECHANISM)
-                .orElseThrow(() -> new IOException(config.problem(
-                                SaslKeys.JAAS,
-                                "is required for gssapi, because the node needs its own key to verify tickets")
-                        .message()));
+                .orElseThrow(() -> config.unusable(
+                        SaslKeys.JAAS, "is required for gssapi, because the node needs its own key to verify tickets"));
         KerberosService service = KerberosService.of(config, jaas);
         kerberos = Optional.of(service);
         return () -> {
@@ -192,8 +190,7 @@ public final class ListenerLogins implements AutoCloseable {
             return Optional.of(JaasContext.loadServerContext(
                     new ListenerName(config.listener().name()), mechanism, settings));
         } catch (KafkaException | IllegalArgumentException e) {
-            throw new IOException(
-                    config.problem(SaslKeys.JAAS, "is invalid: " + innermost(e)).message(), e);
+            throw config.unusable(SaslKeys.JAAS, "is invalid: " + innermost(e), e);
         }
     }
 

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,6 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
+import org.apache.kafka.common.cache.SynchronizedCache;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.security.plain.internals.PlainSaslServer;
@@ -45,14 +47,7 @@ public final class Passwords {
     /** The number of queued checks for each user and address. */
     private final Map<Source, Integer> queued = new ConcurrentHashMap<>();
 
-    private final Map<ByteBuffer, Identity> cache = new LinkedHashMap<>(16, 0.75f, true) { // guarded by itself
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<ByteBuffer, Identity> eldest) {
-                    return size() > MAX_CACHED;
-                }
-            };
+    private final Cache<ByteBuffer, Identity> cache = new SynchronizedCache<>(new LRUCache<>(MAX_CACHED));
 
     /**
      * Creates a checker with an empty cache.
@@ -129,9 +124,7 @@ public final class Passwords {
     }
 
     private Optional<Identity> cached(ByteBuffer hash) {
-        synchronized (cache) {
-            return Optional.ofNullable(cache.get(hash)).filter(Passwords::isValid);
-        }
+        return Optional.ofNullable(cache.get(hash)).filter(Passwords::isValid);
     }
 
     private static boolean isValid(Identity identity) {
@@ -152,9 +145,7 @@ public final class Passwords {
         }
         Identity identity =
                 new Identity(new Principal(Principal.ANONYMOUS.type(), credentials.user()), credentials::unchanged);
-        synchronized (cache) {
-            cache.put(hash, identity);
-        }
+        cache.put(hash, identity);
         return Optional.of(identity);
     }
 

@@ -61,8 +61,7 @@ final class TokenValidator implements AutoCloseable {
         try {
             keys = open(runtime, url, config, jaasOptions);
         } catch (IOException e) {
-            throw new IOException(
-                    config.problem(SaslKeys.JWKS_URL, e.getMessage()).message(), e);
+            throw config.unusable(SaslKeys.JWKS_URL, e.getMessage(), e);
         }
         consumer = new JwtConsumerBuilder()
                 .setAllowedClockSkewInSeconds(config.get(SaslKeys.CLOCK_SKEW_SECONDS, MECHANISM))
@@ -79,8 +78,7 @@ final class TokenValidator implements AutoCloseable {
     private static void require(ListenerConfig config, boolean given, ConfigKey<?> key, String otherwise)
             throws IOException {
         if (!given) {
-            throw new IOException(
-                    config.problem(key, "is not set, so " + otherwise).message());
+            throw config.unusable(key, "is not set, so " + otherwise);
         }
     }
 

@@ -8,8 +8,10 @@ import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.DelegationTokenKeys;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.RespondingHandler;
 import io.braid.image.DelegationToken;
 import io.braid.protocol.Principal;
+import io.braid.protocol.network.RequestContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,10 +31,17 @@ import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Translates between the four delegation token APIs and {@link TokenService}. */
 public final class TokenHandlers {
+    /** The timestamp in an error response. */
+    private static final long NO_TIMESTAMP = -1;
+
+    /** From this version on, responses name the requester of a token (KIP-373). */
+    private static final short FIRST_VERSION_WITH_REQUESTER = 3;
+
     private final Optional<TokenService> service;
     private final Executor background;
 
@@ -50,12 +59,34 @@ public final class TokenHandlers {
                 .kafka(ApiKeys.DESCRIBE_DELEGATION_TOKEN, new Describe());
     }
 
-    private final class Create
-            extends TokenHandler<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> {
-        Create() {
-            super(service, background);
+    /** The checks that precede every delegation token request. */
+    private abstract class TokenHandler<Q extends ApiMessage, R extends ApiMessage> implements RespondingHandler<Q, R> {
+
+        /** Returns the response for a caller that may manage tokens. */
+        abstract CompletableFuture<R> serve(TokenService tokens, Caller caller, short version, Q request);
+
+        @Override
+        public final CompletableFuture<R> respondTo(RequestContext context, Q request) {
+            if (!TokenSession.mayManageTokens(context)) {
+                throw Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.exception();
+            }
+            return respond(Caller.of(context), context.apiVersion(), request);
         }
 
+        @Override
+        public final CompletableFuture<R> respond(Caller caller, short version, Q request) {
+            return serve(
+                    service.orElseThrow(Errors.DELEGATION_TOKEN_AUTH_DISABLED::exception), caller, version, request);
+        }
+
+        @Override
+        public final Executor executorFor(short version, Q request) {
+            return background;
+        }
+    }
+
+    private final class Create
+            extends TokenHandler<CreateDelegationTokenRequestData, CreateDelegationTokenResponseData> {
         @Override
         CompletableFuture<CreateDelegationTokenResponseData> serve(
                 TokenService tokens, Caller caller, short version, CreateDelegationTokenRequestData request) {
@@ -92,10 +123,6 @@ public final class TokenHandlers {
     }
 
     private final class Renew extends TokenHandler<RenewDelegationTokenRequestData, RenewDelegationTokenResponseData> {
-        Renew() {
-            super(service, background);
-        }
-
         @Override
         CompletableFuture<RenewDelegationTokenResponseData> serve(
                 TokenService tokens, Caller caller, short version, RenewDelegationTokenRequestData request) {
@@ -114,10 +141,6 @@ public final class TokenHandlers {
 
     private final class Expire
             extends TokenHandler<ExpireDelegationTokenRequestData, ExpireDelegationTokenResponseData> {
-        Expire() {
-            super(service, background);
-        }
-
         @Override
         CompletableFuture<ExpireDelegationTokenResponseData> serve(
                 TokenService tokens, Caller caller, short version, ExpireDelegationTokenRequestData request) {
@@ -136,10 +159,6 @@ public final class TokenHandlers {
 
     private final class Describe
             extends TokenHandler<DescribeDelegationTokenRequestData, DescribeDelegationTokenResponseData> {
-        Describe() {
-            super(service, background);
-        }
-
         @Override
         CompletableFuture<DescribeDelegationTokenResponseData> serve(
                 TokenService tokens, Caller caller, short version, DescribeDelegationTokenRequestData request) {

@@ -4,11 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.GeneralSecurityException;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.cache.Cache;
+import org.apache.kafka.common.cache.LRUCache;
+import org.apache.kafka.common.cache.SynchronizedCache;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -20,15 +21,9 @@ public final class TokenKey {
 
     private final SecretKeySpec key;
 
-    /** The workers of a job share a token, and deriving a credential takes milliseconds. Guarded by itself. */
-    private final Map<String, ScramCredential> credentials = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, ScramCredential> eldest) {
-            return size() > MAX_CACHED_CREDENTIALS;
-        }
-    };
+    /** The workers of a job share a token, and deriving a credential takes milliseconds. */
+    private final Cache<String, ScramCredential> credentials =
+            new SynchronizedCache<>(new LRUCache<>(MAX_CACHED_CREDENTIALS));
 
     private TokenKey(String secret) {
         key = new SecretKeySpec(secret.getBytes(UTF_8), ALGORITHM);
@@ -52,15 +47,10 @@ public final class TokenKey {
     /** Returns the credential whose password is the token's HMAC in Base64. The random token id is the salt. */
     public ScramCredential credential(String tokenId, ScramMechanism mechanism) {
         String name = mechanism.mechanismName() + " " + tokenId;
-        ScramCredential credential;
-        synchronized (credentials) {
-            credential = credentials.get(name);
-        }
+        ScramCredential credential = credentials.get(name);
         if (credential == null) {
             credential = derive(tokenId, mechanism);
-            synchronized (credentials) {
-                credentials.put(name, credential);
-            }
+            credentials.put(name, credential);
         }
         return credential;
     }

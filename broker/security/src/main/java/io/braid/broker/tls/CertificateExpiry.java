@@ -84,7 +84,7 @@ public final class CertificateExpiry {
                             config.nameOf(inlineTrust ? SslKeys.TRUSTSTORE_CERTIFICATES : SslKeys.TRUSTSTORE_LOCATION)),
                     trust.isPresent() ? trusted(trust.get()) : List.of());
         } catch (KeyStoreException e) {
-            throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
+            throw config.unusable(SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
         }
     }
 

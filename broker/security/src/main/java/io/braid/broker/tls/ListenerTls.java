@@ -121,7 +121,7 @@ public final class ListenerTls {
             expiry.onLoaded(config, keys, authorities.filter(any -> clientAuth(config) != ClientAuth.NONE));
             return context;
         } catch (SSLException | GeneralSecurityException | RuntimeException e) {
-            throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
+            throw config.unusable(SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
         }
     }
 
@@ -165,7 +165,7 @@ public final class ListenerTls {
             managers.init(keys, StoredKeys.keyPassword(config));
             return managers;
         } catch (GeneralSecurityException e) {
-            throw StoredKeys.problem(config, SslKeys.KEYMANAGER_ALGORITHM, StoredKeys.reason(e));
+            throw config.unusable(SslKeys.KEYMANAGER_ALGORITHM, StoredKeys.reason(e));
         }
     }
 
@@ -176,7 +176,7 @@ public final class ListenerTls {
             managers.init(authorities);
             return managers;
         } catch (GeneralSecurityException e) {
-            throw StoredKeys.problem(config, SslKeys.TRUSTMANAGER_ALGORITHM, StoredKeys.reason(e));
+            throw config.unusable(SslKeys.TRUSTMANAGER_ALGORITHM, StoredKeys.reason(e));
         }
     }
 }

@@ -102,7 +102,7 @@ final class PeerListenerTls {
             expiry.onLoaded(config, keys, authorities);
             return new Stores(first, (X509ExtendedTrustManager) trust.getTrustManagers()[0], profile);
         } catch (GeneralSecurityException e) {
-            throw StoredKeys.problem(config, SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
+            throw config.unusable(SslKeys.KEYSTORE_LOCATION, StoredKeys.reason(e));
         }
     }
 

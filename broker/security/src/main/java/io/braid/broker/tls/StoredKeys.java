@@ -41,16 +41,16 @@ final class StoredKeys {
     static KeyStore keys(ListenerConfig config) throws IOException {
         boolean inline = !config.get(SslKeys.KEYSTORE_KEY).isEmpty();
         if (!inline && config.get(SslKeys.KEYSTORE_LOCATION).isEmpty()) {
-            throw problem(config, SslKeys.KEYSTORE_LOCATION, "is required, because " + config.listener() + " uses TLS");
+            throw config.unusable(SslKeys.KEYSTORE_LOCATION, "is required, because " + config.listener() + " uses TLS");
         }
         ConfigKey<?> source = inline ? SslKeys.KEYSTORE_KEY : SslKeys.KEYSTORE_LOCATION;
         KeyStore store = read(config, source, SslKeys.KEYSTORE_PASSWORD, KEYS, DefaultSslEngineFactory::keystore);
         try {
             requireUsable(config, source, store);
         } catch (UnrecoverableKeyException e) {
-            throw problem(config, SslKeys.KEY_PASSWORD, "does not decrypt the private key");
+            throw config.unusable(SslKeys.KEY_PASSWORD, "does not decrypt the private key");
         } catch (GeneralSecurityException e) {
-            throw problem(config, source, reason(e));
+            throw config.unusable(source, reason(e));
         }
         return store;
     }
@@ -66,10 +66,10 @@ final class StoredKeys {
                 config, source, SslKeys.TRUSTSTORE_PASSWORD, "ssl.truststore", DefaultSslEngineFactory::truststore);
         try {
             if (store.size() == 0) {
-                throw problem(config, source, "contains no certificates");
+                throw config.unusable(source, "contains no certificates");
             }
         } catch (GeneralSecurityException e) {
-            throw problem(config, source, reason(e));
+            throw config.unusable(source, reason(e));
         }
         return Optional.of(store);
     }
@@ -106,7 +106,7 @@ final class StoredKeys {
         if (source.equals(SslKeys.KEYSTORE_LOCATION)) {
             requireReadable(config, SslKeys.KEYSTORE_LOCATION, SslKeys.KEYSTORE_TYPE);
             if (!isPem(config) && config.get(password).isEmpty()) {
-                throw problem(config, password, "is required to open " + config.get(SslKeys.KEYSTORE_LOCATION));
+                throw config.unusable(password, "is required to open " + config.get(SslKeys.KEYSTORE_LOCATION));
             }
         } else if (source.equals(SslKeys.TRUSTSTORE_LOCATION)) {
             requireReadable(config, SslKeys.TRUSTSTORE_LOCATION, SslKeys.TRUSTSTORE_TYPE);
@@ -135,16 +135,15 @@ final class StoredKeys {
         } catch (KafkaException e) {
             if (causedBy(e, UnrecoverableKeyException.class)) {
                 boolean ofStore = e.getMessage().startsWith("Failed to load");
-                throw problem(
-                        config,
+                throw config.unusable(
                         ofStore ? password : SslKeys.KEY_PASSWORD,
                         (ofStore
                                 ? "does not open " + config.get(locationOf(source))
                                 : "does not decrypt the private key"));
             }
-            throw problem(config, source, reason(e));
+            throw config.unusable(source, reason(e));
         } catch (StackOverflowError e) { // Thrown by a regular expression in Kafka's parser.
-            throw problem(config, source, "has too many header lines in a PEM block");
+            throw config.unusable(source, "has too many header lines in a PEM block");
         }
     }
 
@@ -159,16 +158,16 @@ final class StoredKeys {
         try {
             PrivateKey key = PemKey.in(text).read(config.get(SslKeys.KEY_PASSWORD));
             if (key.getAlgorithm().equals("EdDSA")) {
-                throw problem(
-                        config, source, "the key type is " + key.getAlgorithm() + ", but clients require RSA or EC");
+                throw config.unusable(
+                        source, "the key type is " + key.getAlgorithm() + ", but clients require RSA or EC");
             }
             settings.put(
                     SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
                     new Password(Certificates.pem("PRIVATE KEY", key.getEncoded())));
         } catch (UnrecoverableKeyException e) {
-            throw problem(config, SslKeys.KEY_PASSWORD, e.getMessage());
+            throw config.unusable(SslKeys.KEY_PASSWORD, e.getMessage());
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw problem(config, source, e.getMessage());
+            throw config.unusable(source, e.getMessage());
         }
         if (!inline) {
             settings.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG, new Password(text));
@@ -186,7 +185,7 @@ final class StoredKeys {
         try {
             return TextFile.read(Path.of(config.get(SslKeys.KEYSTORE_LOCATION)));
         } catch (IOException e) {
-            throw problem(config, SslKeys.KEYSTORE_LOCATION, e.getMessage());
+            throw config.unusable(SslKeys.KEYSTORE_LOCATION, e.getMessage());
         }
     }
 
@@ -199,12 +198,12 @@ final class StoredKeys {
         Path file = Path.of(config.get(location));
         Optional<String> flaw = Certificates.readProblem(file);
         if (flaw.isPresent()) {
-            throw problem(config, location, flaw.get());
+            throw config.unusable(location, flaw.get());
         }
         boolean pem = config.get(type).equals(PEM);
         String found = Certificates.typeOf(file);
         if (!found.isEmpty() && pem != found.equals(PEM)) { // The JVM distinguishes JKS from PKCS12 itself.
-            throw problem(config, type, "does not match " + file + ", which is " + found);
+            throw config.unusable(type, "does not match " + file + ", which is " + found);
         }
     }
 
@@ -216,26 +215,13 @@ final class StoredKeys {
                 found = true;
                 Optional<String> flaw = CertificateFlaw.of(key, List.of(store.getCertificateChain(alias)));
                 if (flaw.isPresent()) {
-                    throw problem(config, source, flaw.get());
+                    throw config.unusable(source, flaw.get());
                 }
             }
         }
         if (!found) {
-            throw problem(config, source, "contains no private key");
+            throw config.unusable(source, "contains no private key");
         }
-    }
-
-    /** An IOException whose message is already a complete problem description. */
-    private static final class ConfigIOException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        ConfigIOException(String message) {
-            super(message);
-        }
-    }
-
-    static IOException problem(ListenerConfig config, ConfigKey<?> key, String reason) {
-        return new ConfigIOException(config.problem(key, reason).message());
     }
 
     private static boolean causedBy(Throwable failure, Class<? extends Throwable> type) {

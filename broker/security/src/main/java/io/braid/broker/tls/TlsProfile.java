@@ -62,14 +62,11 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
                     ? List.of(engine.getEnabledCipherSuites())
                     : usable(config, SslKeys.CIPHERS, engine.getSupportedCipherSuites());
             if (!protocols.contains("TLSv1.3") && TLS_1_3_SUITES.containsAll(suites)) {
-                throw StoredKeys.problem(
-                        config,
-                        SslKeys.CIPHERS,
-                        "contains only TLSv1.3 suites, but " + SslKeys.PROTOCOLS + " omits TLSv1.3");
+                throw config.unusable(
+                        SslKeys.CIPHERS, "contains only TLSv1.3 suites, but " + SslKeys.PROTOCOLS + " omits TLSv1.3");
             }
             if (protocols.equals(List.of("TLSv1.3")) && Collections.disjoint(suites, TLS_1_3_SUITES)) {
-                throw StoredKeys.problem(
-                        config,
+                throw config.unusable(
                         SslKeys.CIPHERS,
                         "contains no TLSv1.3 suite, but TLSv1.3 is the only protocol in " + SslKeys.PROTOCOLS);
             }
@@ -80,11 +77,11 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
                 return new TlsProfile(Optional.empty(), "", protocols, available);
             }
             if (requestsBoringSsl(config)) {
-                throw StoredKeys.problem(config, SslKeys.PROVIDER, "cannot be used because " + obstacle.get());
+                throw config.unusable(SslKeys.PROVIDER, "cannot be used because " + obstacle.get());
             }
             return new TlsProfile(Optional.of(context.getProvider()), obstacle.get(), protocols, suites);
         } catch (GeneralSecurityException e) {
-            throw StoredKeys.problem(config, SslKeys.PROVIDER, StoredKeys.reason(e));
+            throw config.unusable(SslKeys.PROVIDER, StoredKeys.reason(e));
         }
     }
 
@@ -121,7 +118,7 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
         List<String> usable =
                 config.get(key).stream().filter(List.of(allowed)::contains).toList();
         if (usable.isEmpty()) {
-            throw StoredKeys.problem(config, key, "cannot be used: this JVM allows only " + String.join(", ", allowed));
+            throw config.unusable(key, "cannot be used: this JVM allows only " + String.join(", ", allowed));
         }
         List<String> unused =
                 config.get(key).stream().filter(one -> !usable.contains(one)).toList();
@@ -155,8 +152,7 @@ record TlsProfile(Optional<Provider> jdk, String reason, List<String> protocols,
     private static Provider provider(ListenerConfig config) throws IOException {
         Provider provider = Security.getProvider(config.get(SslKeys.PROVIDER));
         if (provider == null) {
-            throw StoredKeys.problem(
-                    config,
+            throw config.unusable(
                     SslKeys.PROVIDER,
                     "must be " + BORING_SSL + " or a provider of this JVM: "
                             + Stream.of(Security.getProviders())
