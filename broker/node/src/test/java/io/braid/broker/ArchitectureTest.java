@@ -107,7 +107,6 @@ class ArchitectureTest {
             "CoordinatorTopic",
             "ShardCoordinatorLog",
             "RecordSink",
-            "FutureReply",
             "ThreadTimer",
             "Workers",
             "GroupCoordinator",

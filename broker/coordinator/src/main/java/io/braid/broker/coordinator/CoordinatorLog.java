@@ -17,14 +17,10 @@ public interface CoordinatorLog {
     boolean run(int partition, LongConsumer task);
 
     /** Like {@link #run}, but lets the appends that are waiting complete first. Must be called on the partition's thread. */
-    default boolean runAfterAppends(int partition, LongConsumer task) {
-        return run(partition, task);
-    }
+    boolean runAfterAppends(int partition, LongConsumer task);
 
     /** Runs a short task in place of the partition's thread if that is idle, and otherwise returns false. Callable from any thread. */
-    default boolean runHere(int partition, LongConsumer task) {
-        return false;
-    }
+    boolean runHere(int partition, LongConsumer task);
 
     /**
      * Runs a task on the partition's thread even if the partition has left this broker. Callable from any thread; may
@@ -38,13 +34,11 @@ public interface CoordinatorLog {
      */
     void append(int partition, ByteBuffer batch, AppendCallback done);
 
-    /** Passes every record batch of the partition to {@code sink}, on a thread that may block on disk I/O. */
-    void read(int partition, Sink sink);
-
-    /** Like {@link #read(int, Sink)}, but may omit the batches below {@code fromOffset}. */
-    default void read(int partition, long fromOffset, Sink sink) {
-        read(partition, sink);
-    }
+    /**
+     * Passes the record batches of the partition to {@code sink}, on a thread that may block on disk I/O. May omit the
+     * batches below {@code fromOffset}.
+     */
+    void read(int partition, long fromOffset, Sink sink);
 
     /**
      * Returns this broker's records of a partition, also on a follower. Blocks.

@@ -64,7 +64,6 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private final Supplier<ClusterImage> image;
     private final Workers workers;
     private final CoordinatorEvents events;
-    private final Callbacks callbacks = new Callbacks();
     private final SlicedRequests<Q> requests;
 
     private volatile Phase phase = Phase.LOADING;
@@ -145,24 +144,20 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Runs a step on the core if the state is loaded. Callable from any thread. */
     public void decide(Step<C, R, Q> step) {
-        log.run(
-                partition,
-                nowMs -> guarded(() -> {
-                    if (phase == Phase.ACTIVE) {
-                        process(step.decide(core, image.get(), nowMs), nowMs);
-                    }
-                }));
+        runIfActive(nowMs -> process(step.decide(core, image.get(), nowMs), nowMs));
     }
 
     /** Rewrites the existing records after the record layout has changed. Callable from any thread. */
     public void upgradeLayout() {
-        log.run(
-                partition,
-                nowMs -> guarded(() -> {
-                    if (phase == Phase.ACTIVE) {
-                        writer.upgradeLayout(nowMs);
-                    }
-                }));
+        runIfActive(nowMs -> writer.upgradeLayout(nowMs));
+    }
+
+    private void runIfActive(LongConsumer task) {
+        log.run(partition, nowMs -> {
+            if (phase == Phase.ACTIVE) {
+                guarded(() -> task.accept(nowMs));
+            }
+        });
     }
 
     /**
@@ -225,12 +220,12 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
         boolean discard = discardsCheckpoint;
         discardsCheckpoint = false;
-        loader = new PartitionLoader<>(partition, log, format, core, account, callbacks);
+        loader = new PartitionLoader<>(partition, log, format, core, account, this);
         loader.start(discard);
     }
 
     /** Stops loading. The partition retries once the node has room for more state than it loaded this time. */
-    private void abandonLoad(long nowMs) {
+    void onTooLarge(long nowMs) {
         neededBytes = account.bytes();
         LOG.error(
                 "event=coordinator_state_too_large topic={} partition={} loaded_bytes={} ceiling_bytes={}"
@@ -252,9 +247,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }
     }
 
-    private void loaded(PartitionLoader.Result result, long nowMs) {
+    void onLoaded(PartitionLoader.Result result, long nowMs) {
         cancelLoader();
-        PartitionWriter<R, Q> started = new PartitionWriter<>(partition, log, format, core, account, result, callbacks);
+        PartitionWriter<R, Q> started =
+                new PartitionWriter<>(partition, log, format, core, account, result, image, this);
         writer = started;
         account.endLoad();
         core.onLoaded(image.get(), nowMs);
@@ -274,14 +270,14 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         guarded(started::checkpointIfDue);
     }
 
-    private void discardCheckpoint(long offset, long nowMs) {
+    void onCheckpointMismatch(long offset, long nowMs) {
         LOG.info("event=coordinator_checkpoint_discarded topic={} partition={} offset={}", name, partition, offset);
         discardsCheckpoint = true;
         unload(Errors.COORDINATOR_LOAD_IN_PROGRESS, Phase.LOADING);
         retryLater(Phase.LOADING, nowMs);
     }
 
-    private void loadFailed(Errors error, String reason, long nowMs) {
+    void onLoadFailed(Errors error, String reason, long nowMs) {
         unload(error, Phase.LOADING);
         if (error == Errors.COORDINATOR_LOAD_IN_PROGRESS) {
             retryLater(Phase.LOADING, nowMs + RETRY_SOON_MS); // the previous leader's last records are about to commit
@@ -357,6 +353,11 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         });
     }
 
+    /** Requests a tick, because the core has work that no deadline covers. */
+    void requestTick(long nowMs) {
+        wakeMs = Math.min(wakeMs, Math.max(nowMs, quietUntilMs));
+    }
+
     private void process(Decision<R, Q> decision, long nowMs) {
         writer.write(decision, nowMs);
         decision.computations().forEach(this::compute);
@@ -364,7 +365,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         wakeMs = Math.max(Math.min(core.nextDeadlineMs(), writer.idleMs()), quietUntilMs);
     }
 
-    private void compute(Computation<Q> computation) {
+    void compute(Computation<Q> computation) {
         int startedIn = incarnation;
         try {
             workers.executor(computation.kind()).execute(() -> run(computation, startedIn));
@@ -407,7 +408,8 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     // ---- failures
 
-    private void guarded(Runnable step) {
+    /** Runs a step, and reloads the partition if it throws. */
+    void guarded(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {
@@ -415,6 +417,18 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             events.failed(e);
             restart(Errors.COORDINATOR_NOT_AVAILABLE, lastTickMs);
         }
+    }
+
+    /** Closes the writer, and reloads the partition. Waiting requests receive the same error as in Kafka. */
+    void onAppendFailed(Errors error, long nowMs) {
+        LOG.warn("event=coordinator_append_failed topic={} partition={} error={}", name, partition, error);
+        Errors reported =
+                switch (error) {
+                    case NOT_LEADER_OR_FOLLOWER, KAFKA_STORAGE_ERROR -> Errors.NOT_COORDINATOR;
+                    case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE, INVALID_RECORD -> Errors.UNKNOWN_SERVER_ERROR;
+                    default -> Errors.COORDINATOR_NOT_AVAILABLE;
+                };
+        restart(reported, nowMs);
     }
 
     private void restart(Errors error, long nowMs) {
@@ -442,54 +456,5 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }
 
         account.close();
-    }
-
-    /** Receives the calls of the current loader or writer. */
-    private final class Callbacks implements PartitionLoader.Host<Q>, PartitionWriter.Host<Q> {
-        @Override
-        public void guarded(Runnable step) {
-            CoordinatorPartition.this.guarded(step);
-        }
-
-        @Override
-        public void compute(Computation<Q> computation) {
-            CoordinatorPartition.this.compute(computation);
-        }
-
-        @Override
-        public ClusterImage image() {
-            return image.get();
-        }
-
-        @Override
-        public void onLoaded(PartitionLoader.Result result, long nowMs) {
-            loaded(result, nowMs);
-        }
-
-        @Override
-        public void onTooLarge(long nowMs) {
-            abandonLoad(nowMs);
-        }
-
-        @Override
-        public void onCheckpointMismatch(long offset, long nowMs) {
-            discardCheckpoint(offset, nowMs);
-        }
-
-        @Override
-        public void onLoadFailed(Errors error, String reason, long nowMs) {
-            loadFailed(error, reason, nowMs);
-        }
-
-        @Override
-        public void onAppendFailed(Errors error, long nowMs) {
-            LOG.warn("event=coordinator_append_failed topic={} partition={} error={}", name, partition, error);
-            restart(CoordinatorErrors.ofAppend(error), nowMs);
-        }
-
-        @Override
-        public void requestTick(long nowMs) {
-            wakeMs = Math.min(wakeMs, Math.max(nowMs, quietUntilMs));
-        }
     }
 }

@@ -52,7 +52,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private final Supplier<ClusterImage> image;
     private final Factory<C, R, Q> factory;
     private final Map<Integer, CoordinatorPartition<C, R, Q>> led = new ConcurrentHashMap<>();
-    private final CoordinatorTimer timer;
+    private final ThreadTimer timer;
     /** The shard of each led partition. It changes when a pinned shard of the queue state is created or removed. */
     private final Map<Integer, Integer> shardIds = new HashMap<>();
 
@@ -61,11 +61,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
 
     /** @param timer closed together with this object */
     public CoordinatorPartitions(
-            String topicName,
-            CoordinatorTimer timer,
-            int nodeId,
-            Supplier<ClusterImage> image,
-            Factory<C, R, Q> factory) {
+            String topicName, ThreadTimer timer, int nodeId, Supplier<ClusterImage> image, Factory<C, R, Q> factory) {
         this.topicName = topicName;
         this.timer = timer;
         this.nodeId = nodeId;
@@ -143,6 +139,13 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             boolean soon = now.shardOf(topic.get(), partition).leader() == nodeId;
             request.reject(soon ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR);
         }
+    }
+
+    /** Submits the request that {@code request} creates for a reply, and returns its response. */
+    public <T> CompletableFuture<T> call(Function<Reply<T>, Q> request) {
+        CompletableFuture<T> response = new CompletableFuture<>();
+        submit(request.apply(Reply.completing(response)));
+        return response;
     }
 
     /**

@@ -6,10 +6,10 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
@@ -19,22 +19,16 @@ import org.apache.kafka.common.utils.Utils;
  */
 public final class CoordinatorTopic {
 
-    /**
-     * The settings with which the topic is created.
-     *
-     * @param replicationFactor -1 for the number of brokers, up to 3
-     */
-    public record TopicSpec(int partitions, int replicationFactor, PoolPolicy policy) {}
-
     private final String name;
     private final MetadataSource metadata;
     private final InternalTopicCreator creator;
 
-    public CoordinatorTopic(String name, MetadataSource metadata, TopicSpec settings) {
+    /** @param replicationFactor -1 for the number of brokers, up to 3 */
+    public CoordinatorTopic(
+            String name, MetadataSource metadata, int partitions, int replicationFactor, PoolPolicy policy) {
         this.name = name;
         this.metadata = metadata;
-        this.creator = new InternalTopicCreator(
-                name, settings.partitions(), settings.replicationFactor(), settings.policy(), metadata);
+        this.creator = new InternalTopicCreator(name, partitions, replicationFactor, policy, metadata);
     }
 
     /** Returns the partition of a key, using the same hash as Kafka. */
@@ -46,27 +40,35 @@ public final class CoordinatorTopic {
     public CompletableFuture<List<Coordinator>> find(List<String> keys, String listener) {
         return creator.ensure().thenApply(error -> {
             ClusterImage image = metadata.image();
-            Optional<TopicImage> topic = image.topic(name);
-            List<Coordinator> found = new ArrayList<>();
-            for (String key : keys) {
-                found.add(
-                        topic.isEmpty()
-                                ? Coordinator.failed(Errors.COORDINATOR_NOT_AVAILABLE)
-                                : find(image, topic.get(), key, listener));
-            }
-            return found;
+            return keys.stream().map(key -> find(image, key, listener)).toList();
         });
     }
 
-    private static Coordinator find(ClusterImage image, TopicImage topic, String key, String listener) {
-        int leader = image.shardOf(topic, partitionOf(key, topic)).leader();
-        return image.broker(leader)
+    private Coordinator find(ClusterImage image, String key, String listener) {
+        return image.topic(name)
+                .map(topic -> image.shardOf(topic, partitionOf(key, topic)))
+                .flatMap(shard -> image.broker(shard.leader()))
                 .filter(broker -> !broker.fenced())
-                .flatMap(broker -> endpoint(broker, listener))
-                .orElseGet(() -> Coordinator.failed(Errors.COORDINATOR_NOT_AVAILABLE));
+                .flatMap(broker -> endpoint(key, broker, listener))
+                .orElseGet(() -> failed(key, Errors.COORDINATOR_NOT_AVAILABLE));
     }
 
-    private static Optional<Coordinator> endpoint(BrokerImage broker, String listener) {
-        return broker.endpoint(listener).map(at -> new Coordinator(Errors.NONE, broker.id(), at.host(), at.port()));
+    private static Optional<Coordinator> endpoint(String key, BrokerImage broker, String listener) {
+        return broker.endpoint(listener).map(at -> new Coordinator()
+                .setKey(key)
+                .setNodeId(broker.id())
+                .setHost(at.host())
+                .setPort(at.port()));
+    }
+
+    /** Returns the entry of a key for which no coordinator is available. */
+    public static Coordinator failed(String key, Errors error) {
+        return new Coordinator()
+                .setKey(key)
+                .setNodeId(-1)
+                .setHost("")
+                .setPort(-1)
+                .setErrorCode(error.code())
+                .setErrorMessage(error.message());
     }
 }

@@ -4,15 +4,9 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A response and its destination, held until the records that it depends on are committed. Immutable. */
-public final class DeferredResponse<R> {
-    private final Reply<R> reply;
-    private final R response;
-    private final Errors error;
-
-    private DeferredResponse(Reply<R> reply, R response, Errors error) {
-        this.reply = Objects.requireNonNull(reply);
-        this.response = response;
-        this.error = error;
+public record DeferredResponse<R>(Reply<R> reply, R response, Errors error) {
+    public DeferredResponse {
+        Objects.requireNonNull(reply);
     }
 
     public static <R> DeferredResponse<R> of(Reply<R> to, R response) {

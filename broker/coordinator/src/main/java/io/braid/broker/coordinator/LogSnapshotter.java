@@ -15,11 +15,12 @@ import java.util.function.Consumer;
  * written, and the snapshot ends after the last of them. Owned by the partition's thread.
  */
 final class LogSnapshotter<R> {
-    private static final long DEFAULT_MIN_RECORDS = 10_000;
     private static final int MAX_LOG_TO_STATE_RATIO = 4;
     private static final int SLICE_RECORDS = 2000;
 
-    private final long minRecords;
+    /** The log size, in records, below which no snapshot is needed. Only the simulation changes it. */
+    private long minRecords = 10_000;
+
     private final ArrayDeque<String> keysLeft = new ArrayDeque<>();
     private long startOffset;
     private long nextOffset;
@@ -30,15 +31,6 @@ final class LogSnapshotter<R> {
     private boolean begins;
     private boolean ends;
     private long snapshotFrom;
-
-    LogSnapshotter() {
-        this(DEFAULT_MIN_RECORDS);
-    }
-
-    /** @param minRecords the log size, in records, below which no snapshot is needed */
-    LogSnapshotter(long minRecords) {
-        this.minRecords = minRecords;
-    }
 
     /** Sets the bounds of the loaded log. */
     void onLoaded(long logStartOffset, long logEndOffset) {

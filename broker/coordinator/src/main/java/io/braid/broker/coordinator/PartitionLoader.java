@@ -9,24 +9,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Loads one core: restores its checkpoint, and replays the log after it. Used for one attempt. Owned by the partition's
- * thread; the {@link RecordSink.Target} methods run on the reader thread and pass their work on.
+ * thread; the
+ * calls of its {@link RecordSink} arrive on the reader thread and pass their work on.
  */
-final class PartitionLoader<R, Q extends CoordinatorRequest> implements RecordSink.Target<R> {
-    /** The partition for which the core is loaded. Each of its {@code on} methods cancels the loader. */
-    interface Host<Q> {
-        /** Runs a step, and reloads the partition if it throws. */
-        void guarded(Runnable step);
-
-        void compute(Computation<Q> computation);
-
-        void onLoaded(Result result, long nowMs);
-
-        void onTooLarge(long nowMs);
-
-        void onCheckpointMismatch(long offset, long nowMs);
-
-        void onLoadFailed(Errors error, String reason, long nowMs);
-    }
+final class PartitionLoader<R, Q extends CoordinatorRequest> {
 
     /**
      * The log as the load found it.
@@ -48,7 +34,8 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> implements RecordSi
     private final RecordFormat<R> format;
     private final CoordinatorCore<R, Q> core;
     private final MemoryAccount account;
-    private final Host<Q> host;
+    /** Each of its {@code on} methods cancels the loader. */
+    private final CoordinatorPartition<?, R, Q> host;
 
     /** The callbacks of replayed chunks, held back to pause the reader until the core has flushed. */
     private final List<Runnable> pausedChunks = new ArrayList<>();
@@ -64,7 +51,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> implements RecordSi
             RecordFormat<R> format,
             CoordinatorCore<R, Q> core,
             MemoryAccount account,
-            Host<Q> host) {
+            CoordinatorPartition<?, R, Q> host) {
         this.partition = partition;
         this.log = log;
         this.format = format;
@@ -122,8 +109,8 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> implements RecordSi
 
     // ---- calls from the reader thread
 
-    @Override
-    public boolean apply(List<R> records, Runnable applied) {
+    /** Queues records to be applied in order, after which {@code applied} runs. Returns false if they cannot be queued. */
+    boolean apply(List<R> records, Runnable applied) {
         return !cancelled
                 && log.run(partition, nowMs -> {
                     if (!cancelled) {
@@ -134,21 +121,25 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> implements RecordSi
                 });
     }
 
-    @Override
-    public void end(long logStartOffset, long nextOffset, LogPosition last, long count, boolean outdated) {
+    /**
+     * Called at the end of the log.
+     *
+     * @param last the position of the last batch, or null if the log is empty
+     * @param outdated whether any record uses an older layout
+     */
+    void end(long logStartOffset, long nextOffset, LogPosition last, long count, boolean outdated) {
         unlessCancelled(nowMs -> {
             long replayedFrom = restored == null ? logStartOffset : restored.nextOffset();
             host.onLoaded(new Result(logStartOffset, nextOffset, last, replayedFrom, count, outdated), nowMs);
         });
     }
 
-    @Override
-    public void checkpointMismatch() {
+    /** Called if the log does not contain the checkpoint's batch. No further calls follow. */
+    void checkpointMismatch() {
         unlessCancelled(nowMs -> host.onCheckpointMismatch(restored.nextOffset(), nowMs));
     }
 
-    @Override
-    public void failed(Errors error, String reason) {
+    void failed(Errors error, String reason) {
         unlessCancelled(nowMs -> host.onLoadFailed(error, reason, nowMs));
     }
 

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -24,22 +25,6 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     /** An idle partition needs only this fraction of the usual new records for a checkpoint. */
     private static final int IDLE_SHARE = 8;
 
-    /** The partition for which the records are written. */
-    interface Host<Q> {
-        /** Runs a step, and reloads the partition if it throws. */
-        void guarded(Runnable step);
-
-        void compute(Computation<Q> computation);
-
-        ClusterImage image();
-
-        /** Closes the writer, and reloads the partition. */
-        void onAppendFailed(Errors error, long nowMs);
-
-        /** Requests a tick, because the core has work that no deadline covers. */
-        void requestTick(long nowMs);
-    }
-
     /** A batch in flight and the responses that wait for its commit. */
     private final class InFlightBatch {
         private final List<DeferredResponse<?>> responses = new ArrayList<>();
@@ -56,7 +41,8 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     private final CoordinatorLog log;
     private final CoordinatorCore<R, Q> core;
     private final MemoryAccount account;
-    private final Host<Q> host;
+    private final Supplier<ClusterImage> image;
+    private final CoordinatorPartition<?, R, Q> host;
     private final LogSnapshotter<R> snapshotter = new LogSnapshotter<>();
     private final BatchBuilder<R> batches;
     private final List<DeferredResponse<?>> unflushedResponses = new ArrayList<>();
@@ -78,11 +64,13 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
             CoordinatorCore<R, Q> core,
             MemoryAccount account,
             PartitionLoader.Result loaded,
-            Host<Q> host) {
+            Supplier<ClusterImage> image,
+            CoordinatorPartition<?, R, Q> host) {
         this.partition = partition;
         this.log = log;
         this.core = core;
         this.account = account;
+        this.image = image;
         this.host = host;
         this.batches = new BatchBuilder<>(format);
         this.committed = loaded.last();
@@ -225,7 +213,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         if (closed || committed == null || !batches.isEmpty() || snapshotter.isBusy()) {
             return;
         }
-        core.checkpoint(newRecords, host.image()).ifPresent(checkpoint -> {
+        core.checkpoint(newRecords, image.get()).ifPresent(checkpoint -> {
             if (inFlight.isEmpty()) {
                 writeCheckpoint(checkpoint);
             } else {

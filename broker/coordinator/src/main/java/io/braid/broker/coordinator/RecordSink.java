@@ -25,30 +25,8 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
     /** Long enough for the merge of a partition's largest runs, for which the replay may pause. */
     private static final long WAIT_S = 120;
 
-    /** Receives the decoded records on the reader thread. */
-    interface Target<R> {
-        /**
-         * Queues records to be applied in order, after which {@code applied} runs. Returns false if they cannot be
-         * queued.
-         */
-        boolean apply(List<R> records, Runnable applied);
-
-        /**
-         * Called at the end of the log.
-         *
-         * @param last the position of the last batch, or null if the log is empty
-         * @param outdated whether any record uses an older layout
-         */
-        void end(long logStartOffset, long nextOffset, LogPosition last, long count, boolean outdated);
-
-        /** Called if the log does not contain the checkpoint's batch. No further calls follow. */
-        void checkpointMismatch();
-
-        void failed(Errors error, String reason);
-    }
-
     private final RecordFormat<R> format;
-    private final Target<R> target;
+    private final PartitionLoader<R, ?> loader;
     private final Semaphore chunkPermits = new Semaphore(MAX_CHUNKS_IN_FLIGHT);
 
     /** The position of the checkpoint until its batch has been found, and then null. */
@@ -60,10 +38,10 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
     private boolean failed;
 
     /** @param checkpoint the position after which the replay starts, or null to replay the entire log */
-    RecordSink(RecordFormat<R> format, LogPosition checkpoint, Target<R> target) {
+    RecordSink(RecordFormat<R> format, LogPosition checkpoint, PartitionLoader<R, ?> loader) {
         this.checkpoint = checkpoint;
         this.format = format;
-        this.target = target;
+        this.loader = loader;
     }
 
     @Override
@@ -85,7 +63,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
                 outdated |= decode(format, batch, records::add);
                 count += batch.countOrNull();
             }
-            if (!chunkPermits.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !target.apply(records, chunkPermits::release)) {
+            if (!chunkPermits.tryAcquire(WAIT_S, TimeUnit.SECONDS) || !loader.apply(records, chunkPermits::release)) {
                 fail(Errors.COORDINATOR_LOAD_IN_PROGRESS, "the partition's thread cannot keep up with the replay");
             }
         } catch (MalformedException | CorruptRecordException e) {
@@ -116,14 +94,14 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
         if (checkpoint != null) {
             mismatch();
         } else if (!failed) {
-            target.end(logStartOffset, nextOffset, last, count, outdated);
+            loader.end(logStartOffset, nextOffset, last, count, outdated);
         }
     }
 
     private void mismatch() {
         if (!failed) {
             failed = true;
-            target.checkpointMismatch();
+            loader.checkpointMismatch();
         }
     }
 
@@ -135,7 +113,7 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
     private void fail(Errors error, String reason) {
         if (!failed) {
             failed = true;
-            target.failed(error, reason);
+            loader.failed(error, reason);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.braid.broker.coordinator;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -14,4 +16,24 @@ public interface Reply<R> {
 
     /** Fails the entire request with {@code error}. */
     void fail(Errors error);
+
+    /** Creates a reply from its two methods. */
+    static <R> Reply<R> of(Consumer<R> onResponse, Consumer<Errors> onFailure) {
+        return new Reply<>() {
+            @Override
+            public void send(R response) {
+                onResponse.accept(response);
+            }
+
+            @Override
+            public void fail(Errors error) {
+                onFailure.accept(error);
+            }
+        };
+    }
+
+    /** Creates a reply that completes a future. A failure completes it with the error's exception. */
+    static <R> Reply<R> completing(CompletableFuture<R> future) {
+        return of(future::complete, error -> future.completeExceptionally(error.exception()));
+    }
 }

@@ -28,8 +28,19 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A {@link CoordinatorLog} backed by this broker's shards. Thread-safe. */
-public final class ShardCoordinatorLog implements CoordinatorLog {
+/**
+ * A {@link CoordinatorLog} backed by this broker's shards. Thread-safe.
+ *
+ * @param minInSyncReplicas returns the topic's current setting
+ * @param readers threads that may block on disk I/O
+ */
+public record ShardCoordinatorLog(
+        Shards shards,
+        TopicImage topic,
+        Supplier<TopicImage> current,
+        ToIntFunction<TopicImage> minInSyncReplicas,
+        Executor readers)
+        implements CoordinatorLog {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCoordinatorLog.class);
     private static final int READ_BYTES = 1 << 20;
     private static final long NO_APPEND_TIME = -1;
@@ -37,29 +48,6 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
     private static final long COMMIT_TIMEOUT_MS = 10_000;
 
     private static final long REPLICA_TIMEOUT_MS = 10_000;
-
-    private final Shards shards;
-    private final TopicImage topic;
-    private final Supplier<TopicImage> current;
-    private final ToIntFunction<TopicImage> minInSyncReplicas;
-    private final Executor readers;
-
-    /**
-     * @param minInSyncReplicas returns the topic's current setting
-     * @param readers threads that may block on disk I/O
-     */
-    public ShardCoordinatorLog(
-            Shards shards,
-            TopicImage topic,
-            Supplier<TopicImage> current,
-            ToIntFunction<TopicImage> minInSyncReplicas,
-            Executor readers) {
-        this.shards = shards;
-        this.topic = topic;
-        this.current = current;
-        this.minInSyncReplicas = minInSyncReplicas;
-        this.readers = readers;
-    }
 
     @Override
     public boolean run(int partition, LongConsumer task) {
@@ -108,11 +96,6 @@ public final class ShardCoordinatorLog implements CoordinatorLog {
                         error);
             }
         });
-    }
-
-    @Override
-    public void read(int partition, Sink sink) {
-        read(partition, 0, sink);
     }
 
     @Override

@@ -7,8 +7,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
-/** A timer with a dedicated thread. Thread-safe. */
-public final class ThreadTimer implements CoordinatorTimer {
+/** Schedules the tasks of coordinators on a dedicated thread. Thread-safe; tasks must not block. */
+public final class ThreadTimer implements AutoCloseable {
     private final NodeRuntime runtime;
     private final ScheduledThreadPoolExecutor thread;
 
@@ -17,7 +17,7 @@ public final class ThreadTimer implements CoordinatorTimer {
         this.thread = runtime.scheduler(threadName);
     }
 
-    @Override
+    /** Runs the task periodically, passing the time in milliseconds, until the timer is closed. */
     public void every(long ms, LongConsumer task) {
         try {
             var unused =
@@ -27,7 +27,7 @@ public final class ThreadTimer implements CoordinatorTimer {
         }
     }
 
-    @Override
+    /** Runs the task once after a delay, and returns an action that cancels it. */
     public Runnable after(long ms, Runnable task) {
         try {
             Future<?> waiting = thread.schedule(task, ms, TimeUnit.MILLISECONDS);
@@ -37,6 +37,7 @@ public final class ThreadTimer implements CoordinatorTimer {
         }
     }
 
+    /** Cancels all tasks. */
     @Override
     public void close() {
         thread.shutdownNow();

@@ -1,6 +1,7 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ReplyingRequest;
 import io.braid.broker.transaction.TransactionEnd;
 import java.util.BitSet;
 import java.util.List;
@@ -8,7 +9,8 @@ import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Commits or aborts a producer's pending offsets in all groups of this partition when its transaction ends. */
-record CompletePendingOffsets(TransactionEnd end, Reply<Errors> reply) implements GroupRequest {
+record CompletePendingOffsets(TransactionEnd end, Reply<Errors> reply)
+        implements GroupRequest, ReplyingRequest<Errors> {
     CompletePendingOffsets {
         Objects.requireNonNull(end);
         Objects.requireNonNull(reply);
@@ -18,11 +20,6 @@ record CompletePendingOffsets(TransactionEnd end, Reply<Errors> reply) implement
     @Override
     public String groupId() {
         return "";
-    }
-
-    @Override
-    public void reject(Errors error) {
-        reply.fail(error);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ReplyingRequest;
 import java.util.Objects;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A client request for one group. Used once.
@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param <Q> the request type
  * @param <R> the response type
  */
-abstract class GroupCall<Q, R> implements GroupRequest {
+abstract class GroupCall<Q, R> implements GroupRequest, ReplyingRequest<R> {
     private final String groupId;
     private final Q request;
     private final Reply<R> reply;
@@ -30,12 +30,8 @@ abstract class GroupCall<Q, R> implements GroupRequest {
         return request;
     }
 
-    final Reply<R> reply() {
-        return reply;
-    }
-
     @Override
-    public final void reject(Errors error) {
-        reply.fail(error);
+    public final Reply<R> reply() {
+        return reply;
     }
 }

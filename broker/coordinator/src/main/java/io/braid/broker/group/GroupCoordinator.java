@@ -1,10 +1,7 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Coordinator;
 import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.coordinator.FutureReply;
-import io.braid.broker.coordinator.Reply;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.ChangeJournal;
 import io.braid.broker.handler.Futures;
@@ -36,6 +33,7 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -106,29 +104,29 @@ public final class GroupCoordinator {
     // ---- members
 
     public CompletableFuture<JoinGroupResponseData> join(JoinGroupRequestData request, RequestInfo from) {
-        return submit(reply -> new JoinGroup(request, from, config, reply));
+        return partitions.call(reply -> new JoinGroup(request, from, config, reply));
     }
 
     public CompletableFuture<SyncGroupResponseData> sync(SyncGroupRequestData request, RequestInfo from) {
-        return submit(reply -> new SyncGroup(request, from, reply));
+        return partitions.call(reply -> new SyncGroup(request, from, reply));
     }
 
     public CompletableFuture<HeartbeatResponseData> heartbeat(HeartbeatRequestData request, RequestInfo from) {
-        return submit(reply -> new Heartbeat(request, from, reply));
+        return partitions.call(reply -> new Heartbeat(request, from, reply));
     }
 
     public CompletableFuture<LeaveGroupResponseData> leave(LeaveGroupRequestData request, RequestInfo from) {
-        return submit(reply -> new LeaveGroup(request, from, reply));
+        return partitions.call(reply -> new LeaveGroup(request, from, reply));
     }
 
     public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
             ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
-        return submit(reply -> new ConsumerHeartbeat(request, from, consumerProtocol, reply));
+        return partitions.call(reply -> new ConsumerHeartbeat(request, from, consumerProtocol, reply));
     }
 
     /** Runs a decision on the thread of a group's partition, and returns its result once its records are committed. */
     public <R> CompletableFuture<R> decide(String groupId, Function<DecisionContext, R> decision) {
-        return submit(reply -> new GroupCall<Function<DecisionContext, R>, R>(groupId, decision, reply) {
+        return partitions.call(reply -> new GroupCall<Function<DecisionContext, R>, R>(groupId, decision, reply) {
             @Override
             public void decide(DecisionContext context) {
                 context.respond(reply(), request().apply(context));
@@ -147,7 +145,7 @@ public final class GroupCoordinator {
             OffsetCommitRequestData request, RequestInfo from, Predicate<String> mayRead) {
         long startNs = runtime.nowNs();
         CompletableFuture<OffsetCommitResponseData> answer =
-                submit(reply -> new CommitOffsets(request, from, config, mayRead, reply));
+                partitions.call(reply -> new CommitOffsets(request, from, config, mayRead, reply));
         return answer.whenComplete((response, thrown) -> {
             if (thrown == null) {
                 int offsets = 0;
@@ -166,12 +164,12 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<CopyOffsetsResponse.Result> copy(
             CopyOffsetsRequest.Group group, BiPredicate<ClusterImage, TopicImage> accepts) {
-        return submit(reply -> new CopyOffsets(group, config, accepts, reply));
+        return partitions.call(reply -> new CopyOffsets(group, config, accepts, reply));
     }
 
     /** Like {@link #copy}, for offsets from a restore point. The group may have members. */
     public CompletableFuture<CopyOffsetsResponse.Result> restore(CopyOffsetsRequest.Group group) {
-        return submit(reply -> new CopyOffsets(group, config, (image, topic) -> true, reply).forRestore());
+        return partitions.call(reply -> new CopyOffsets(group, config, (image, topic) -> true, reply).forRestore());
     }
 
     /**
@@ -182,7 +180,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetFetchResponseGroup> fetch(
             OffsetFetchRequestGroup request, RequestInfo from, Predicate<String> mayDescribe, boolean stable) {
-        return submit(reply -> new FetchOffsets(request, from, mayDescribe, stable, reply));
+        return partitions.call(reply -> new FetchOffsets(request, from, mayDescribe, stable, reply));
     }
 
     /**
@@ -206,7 +204,7 @@ public final class GroupCoordinator {
                         participant,
                         announced))
                 .thenCompose(joined -> joined.error() == Errors.NONE
-                        ? submit(reply -> new CommitOffsetsInTransaction(
+                        ? partitions.call(reply -> new CommitOffsetsInTransaction(
                                 request, from, config, mayRead, joined.stamp(), nowMs, reply))
                         : CompletableFuture.failedFuture(
                                 toCommitError(joined.error()).exception()));
@@ -232,7 +230,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, Predicate<String> mayRead) {
-        return submit(reply -> new DeleteOffsets(request, mayRead, reply));
+        return partitions.call(reply -> new DeleteOffsets(request, mayRead, reply));
     }
 
     /**
@@ -254,12 +252,12 @@ public final class GroupCoordinator {
     }
 
     CompletableFuture<GroupPartitionsPage.Committed> readRange(String groupId, TopicImage topic, int from, int end) {
-        return submit(reply -> new ReadOffsetRange(groupId, topic, from, end, reply));
+        return partitions.call(reply -> new ReadOffsetRange(groupId, topic, from, end, reply));
     }
 
     /** Loads or replaces a member's resume points. */
     public CompletableFuture<ResumePointsResponse> resumePoints(ResumePointsRequest request, RequestInfo from) {
-        return submit(reply -> new ClaimResumePoints(request, from.user(), reply));
+        return partitions.call(reply -> new ClaimResumePoints(request, from.user(), reply));
     }
 
     // ---- administration
@@ -282,7 +280,7 @@ public final class GroupCoordinator {
         Uuid topicId = known.map(TopicImage::id).orElse(Uuid.ZERO_UUID);
         Function<String, CompletableFuture<Boolean>> hasOffsets = groupId -> known.isEmpty()
                 ? CompletableFuture.completedFuture(false)
-                : submit(reply -> new HasOffsets(groupId, known.get(), reply));
+                : partitions.call(reply -> new HasOffsets(groupId, known.get(), reply));
         boolean wasPartial = partitions.isListingPartial();
         return partitions
                 .inspectFitting(core -> {
@@ -298,7 +296,7 @@ public final class GroupCoordinator {
 
     /** Returns a group with a page of its members. Fails with GROUP_ID_NOT_FOUND for an unknown group. */
     public CompletableFuture<GroupMembersPage> members(GroupMembersRequest request) {
-        return submit(reply -> new DescribeMembers(request, reply));
+        return partitions.call(reply -> new DescribeMembers(request, reply));
     }
 
     /**
@@ -309,24 +307,18 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<GroupPartitionsPage> describePartitions(
             String groupId, PartitionCursor from, int max, Predicate<String> visible) {
-        return submit(reply -> new DescribeGroupPartitions(groupId, from, max, visible, reply));
+        return partitions.call(reply -> new DescribeGroupPartitions(groupId, from, max, visible, reply));
     }
 
     public CompletableFuture<DescribedGroup> describe(String groupId, short version) {
-        return submit(reply -> new DescribeGroup(groupId, version, reply));
+        return partitions.call(reply -> new DescribeGroup(groupId, version, reply));
     }
 
     public CompletableFuture<ConsumerGroupDescribeResponseData.DescribedGroup> describeConsumerGroup(String groupId) {
-        return submit(reply -> new DescribeConsumerGroup(groupId, consumerProtocol, reply));
+        return partitions.call(reply -> new DescribeConsumerGroup(groupId, consumerProtocol, reply));
     }
 
     public CompletableFuture<DeletableGroupResult> delete(String groupId) {
-        return submit(reply -> new DeleteGroup(groupId, reply));
-    }
-
-    private <R> CompletableFuture<R> submit(Function<Reply<R>, GroupRequest> request) {
-        FutureReply<R> reply = new FutureReply<>();
-        partitions.submit(request.apply(reply));
-        return reply.future();
+        return partitions.call(reply -> new DeleteGroup(groupId, reply));
     }
 }

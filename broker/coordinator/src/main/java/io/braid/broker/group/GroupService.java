@@ -6,10 +6,10 @@ import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
-import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.replication.HighWatermarks;
@@ -61,7 +61,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
             Function<TopicImage, CoordinatorLog> logs,
             TransactionJoins joins,
             HighWatermarks highWatermarks,
-            CoordinatorTimer timer,
+            ThreadTimer timer,
             Workers workers,
             CoordinatorMemory memory,
             OffsetStorage storage,
@@ -111,10 +111,9 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         CoordinatorTopic offsetsTopic = new CoordinatorTopic(
                 TOPIC,
                 metadata,
-                new CoordinatorTopic.TopicSpec(
-                        node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
-                        node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
-                        node.pools()));
+                node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
+                node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
+                node.pools());
         coordinator = new GroupCoordinator(
                 runtime, partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins());
         Executor readers = node.workers().reading();
@@ -147,21 +146,10 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
 
     @Override
     public void end(int partition, TransactionEnd end, Consumer<Errors> response) {
+        GroupRequest request = new CompletePendingOffsets(end, Reply.of(response, response));
         partitions
                 .get(partition)
-                .ifPresentOrElse(
-                        leading -> leading.submit(new CompletePendingOffsets(end, new Reply<>() {
-                            @Override
-                            public void send(Errors error) {
-                                response.accept(error);
-                            }
-
-                            @Override
-                            public void fail(Errors error) {
-                                response.accept(error);
-                            }
-                        })),
-                        () -> response.accept(Errors.NOT_COORDINATOR));
+                .ifPresentOrElse(leading -> leading.submit(request), () -> request.reject(Errors.NOT_COORDINATOR));
     }
 
     /** Applies a metadata image that the shards have already applied, with its changes. */

@@ -64,6 +64,11 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     @Override
+    public boolean runAfterAppends(int partition, LongConsumer task) {
+        return run(partition, task);
+    }
+
+    @Override
     public boolean runHere(int partition, LongConsumer task) {
         offeredInline++;
         return false;
@@ -95,7 +100,7 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     @Override
-    public void read(int partition, Sink sink) {
+    public void read(int partition, long fromOffset, Sink sink) {
         for (Stored stored : List.copyOf(batches)) {
             if (stored.baseOffset() >= startOffset
                     && !sink.batches(stored.batch().duplicate())) {

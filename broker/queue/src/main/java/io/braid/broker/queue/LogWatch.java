@@ -1,6 +1,6 @@
 package io.braid.broker.queue;
 
-import io.braid.broker.coordinator.CoordinatorTimer;
+import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.shard.replica.FetchInterest;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
@@ -16,13 +16,13 @@ final class LogWatch implements FetchInterest {
     private static final int MAX_STATE_BYTES = 32 << 10;
 
     private final Runnable onNewRecords;
-    private final CoordinatorTimer timer;
+    private final ThreadTimer timer;
     private final AtomicInteger emptyScans = new AtomicInteger();
     private final Uuid stateTopicId;
     private long stateBytes;
     private boolean armed;
 
-    LogWatch(Runnable onNewRecords, CoordinatorTimer timer, Uuid stateTopicId) {
+    LogWatch(Runnable onNewRecords, ThreadTimer timer, Uuid stateTopicId) {
         this.stateTopicId = stateTopicId;
         this.onNewRecords = onNewRecords;
         this.timer = timer;

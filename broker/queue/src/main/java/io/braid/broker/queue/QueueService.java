@@ -6,9 +6,9 @@ import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
-import io.braid.broker.coordinator.CoordinatorTimer;
-import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.move.CarriedState;
@@ -93,7 +93,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
             Shards shards,
             TopicNames topicNames,
             Executor readers,
-            CoordinatorTimer timer,
+            ThreadTimer timer,
             CoordinatorMemory memory,
             BiFunction<ClusterImage, String, QueueSettings> settings,
             Function<TopicImage, Retention> retention,
@@ -172,7 +172,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private void followMetadata() {
         if (metadataChanged.getAndSet(false)) {
             partitions.forEach(partition -> partition.submit(
-                    new QueueRequest<>(withoutResult(QueueCore::followMetadata), new FutureReply<>())));
+                    new QueueRequest<>(withoutResult(QueueCore::followMetadata), Reply.of(done -> {}, error -> {}))));
         }
     }
 
@@ -412,7 +412,8 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     }
 
     private <T> CompletableFuture<T> call(int shardId, Function<QueueCore, T> operation) {
-        FutureReply<T> reply = new FutureReply<>();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Reply<T> reply = Reply.completing(result);
         TopicImage topic = stateTopic;
         partitions
                 .get(topic == null ? -1 : QueueStateTopic.partitionOf(topic, shardId))
@@ -420,7 +421,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
                         partition -> partition.submit(new QueueRequest<>(operation, reply)),
                         () -> reply.fail(
                                 leads(shardId) ? Errors.COORDINATOR_LOAD_IN_PROGRESS : Errors.NOT_COORDINATOR));
-        return reply.future();
+        return result;
     }
 
     private List<Integer> ledShards() {

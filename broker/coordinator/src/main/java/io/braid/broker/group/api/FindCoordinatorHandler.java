@@ -2,7 +2,7 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.coordinator.Coordinator;
+import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.RespondingHandler;
@@ -16,39 +16,27 @@ import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * Handles FindCoordinator for one or several (KIP-699) group ids or transactional ids. Creates the internal topics on
  * first use.
+ *
+ * @param gateways returns the node that a listener's clients see instead of the brokers, if it is a gateway
+ *     listener
  */
-public final class FindCoordinatorHandler
+public record FindCoordinatorHandler(
+        GroupCoordinator groups,
+        TransactionCoordinator transactions,
+        Authorizer authorizer,
+        Function<String, Optional<GatewayView.Node>> gateways)
         implements RespondingHandler<FindCoordinatorRequestData, FindCoordinatorResponseData> {
     private static final int BATCHED_VERSION = 4;
     private static final byte GROUP = 0;
     private static final byte TRANSACTION = 1;
     private static final byte SHARE = 2;
-
-    private final GroupCoordinator groups;
-    private final TransactionCoordinator transactions;
-    private final Authorizer authorizer;
-    private final Function<String, Optional<GatewayView.Node>> gateways;
-
-    /**
-     * @param gateways returns the node that a listener's clients see instead of the brokers, if it is a gateway
-     *     listener
-     */
-    public FindCoordinatorHandler(
-            GroupCoordinator groups,
-            TransactionCoordinator transactions,
-            Authorizer authorizer,
-            Function<String, Optional<GatewayView.Node>> gateways) {
-        this.groups = groups;
-        this.transactions = transactions;
-        this.authorizer = authorizer;
-        this.gateways = gateways;
-    }
 
     @Override
     public CompletableFuture<FindCoordinatorResponseData> respond(
@@ -73,13 +61,10 @@ public final class FindCoordinatorHandler
         CompletableFuture<List<Coordinator>> coordinators =
                 ofGroups ? groups.find(keys, listener) : transactions.find(keys, listener);
         return coordinators.thenApply(found -> {
-            List<FindCoordinatorResponseData.Coordinator> rows = new ArrayList<>();
-            for (int i = 0; i < keys.size(); i++) {
-                String key = keys.get(i);
-                rows.add(
-                        authorizer.allows(caller, AclOperation.DESCRIBE, resource, key)
-                                ? row(key, advertised(found.get(i), gateway))
-                                : failed(key, forbidden));
+            List<Coordinator> rows = new ArrayList<>();
+            for (Coordinator one : found) {
+                boolean allowed = authorizer.allows(caller, AclOperation.DESCRIBE, resource, one.key());
+                rows.add(allowed ? advertised(one, gateway) : CoordinatorTopic.failed(one.key(), forbidden));
             }
             return response(version, rows);
         });
@@ -89,7 +74,9 @@ public final class FindCoordinatorHandler
     public FindCoordinatorResponseData failure(short version, FindCoordinatorRequestData request, Errors error) {
         return response(
                 version,
-                keys(version, request).stream().map(key -> failed(key, error)).toList());
+                keys(version, request).stream()
+                        .map(key -> CoordinatorTopic.failed(key, error))
+                        .toList());
     }
 
     private static List<String> keys(short version, FindCoordinatorRequestData request) {
@@ -97,37 +84,16 @@ public final class FindCoordinatorHandler
     }
 
     private static Coordinator advertised(Coordinator found, Optional<GatewayView.Node> gateway) {
-        return gateway.filter(node -> found.error() == Errors.NONE)
-                .map(node -> new Coordinator(Errors.NONE, node.id(), node.host(), node.port()))
+        return gateway.filter(node -> found.errorCode() == Errors.NONE.code())
+                .map(node -> found.setNodeId(node.id()).setHost(node.host()).setPort(node.port()))
                 .orElse(found);
     }
 
-    private static FindCoordinatorResponseData.Coordinator row(String key, Coordinator found) {
-        return found.error() != Errors.NONE
-                ? failed(key, found.error())
-                : new FindCoordinatorResponseData.Coordinator()
-                        .setKey(key)
-                        .setNodeId(found.nodeId())
-                        .setHost(found.host())
-                        .setPort(found.port());
-    }
-
-    private static FindCoordinatorResponseData.Coordinator failed(String key, Errors error) {
-        return new FindCoordinatorResponseData.Coordinator()
-                .setKey(key)
-                .setNodeId(-1)
-                .setHost("")
-                .setPort(-1)
-                .setErrorCode(error.code())
-                .setErrorMessage(error.message());
-    }
-
-    private static FindCoordinatorResponseData response(
-            short version, List<FindCoordinatorResponseData.Coordinator> rows) {
+    private static FindCoordinatorResponseData response(short version, List<Coordinator> rows) {
         if (version >= BATCHED_VERSION) {
             return new FindCoordinatorResponseData().setCoordinators(rows);
         }
-        FindCoordinatorResponseData.Coordinator only = rows.get(0);
+        Coordinator only = rows.get(0);
         return new FindCoordinatorResponseData()
                 .setErrorCode(only.errorCode())
                 .setErrorMessage(only.errorMessage())

@@ -1,6 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ReplyingRequest;
 import io.braid.broker.transaction.Participant;
 import java.util.List;
 import java.util.Objects;
@@ -13,17 +14,12 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record AddParticipants(
         String key, ProducerIdentity producer, List<Participant> participants, boolean verifyOnly, Reply<Errors> reply)
-        implements TransactionRequest {
+        implements TransactionRequest, ReplyingRequest<Errors> {
     AddParticipants {
         Objects.requireNonNull(key);
         Objects.requireNonNull(producer);
         Objects.requireNonNull(reply);
         participants = List.copyOf(participants);
-    }
-
-    @Override
-    public void reject(Errors error) {
-        reply.fail(error);
     }
 
     @Override

@@ -1,19 +1,16 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ReplyingRequest;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the state of one transactional id. */
-record DescribeTransaction(String key, Reply<TransactionState> reply) implements TransactionRequest {
+record DescribeTransaction(String key, Reply<TransactionState> reply)
+        implements TransactionRequest, ReplyingRequest<TransactionState> {
     DescribeTransaction {
         Objects.requireNonNull(key);
         Objects.requireNonNull(reply);
-    }
-
-    @Override
-    public void reject(Errors error) {
-        reply.fail(error);
     }
 
     @Override

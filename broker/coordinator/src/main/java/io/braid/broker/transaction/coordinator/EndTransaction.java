@@ -1,6 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ReplyingRequest;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -18,16 +19,11 @@ record EndTransaction(
         boolean bumpsEpoch,
         long freshId,
         Reply<ProducerIdentity> reply)
-        implements TransactionRequest {
+        implements TransactionRequest, ReplyingRequest<ProducerIdentity> {
     EndTransaction {
         Objects.requireNonNull(key);
         Objects.requireNonNull(producer);
         Objects.requireNonNull(reply);
-    }
-
-    @Override
-    public void reject(Errors error) {
-        reply.fail(error);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ReplyingRequest;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -23,18 +24,13 @@ record InitProducer(
         long freshId,
         Reply<ProducerIdentity> reply,
         LongConsumer onForcedAbort)
-        implements TransactionRequest {
+        implements TransactionRequest, ReplyingRequest<ProducerIdentity> {
     static final long NOT_REQUESTED = -2;
 
     InitProducer {
         Objects.requireNonNull(key);
         Objects.requireNonNull(expected);
         Objects.requireNonNull(reply);
-    }
-
-    @Override
-    public void reject(Errors error) {
-        reply.fail(error);
     }
 
     @Override

@@ -1,10 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.broker.coordinator.Coordinator;
 import io.braid.broker.coordinator.CoordinatorPartitions;
 import io.braid.broker.coordinator.CoordinatorTopic;
-import io.braid.broker.coordinator.FutureReply;
-import io.braid.broker.coordinator.Reply;
 import io.braid.broker.handler.PageCollector;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.Participant;
@@ -12,9 +9,9 @@ import io.braid.controller.MetadataVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -93,7 +90,8 @@ public final class TransactionCoordinator {
             int timeoutMs,
             Optional<Producer> expected,
             LongConsumer onForcedAbort) {
-        return this.<ProducerIdentity>submit(reply -> new InitProducer(
+        return partitions
+                .<ProducerIdentity>call(reply -> new InitProducer(
                         transactionalId,
                         user,
                         timeoutMs,
@@ -111,7 +109,7 @@ public final class TransactionCoordinator {
      */
     public CompletableFuture<Errors> add(
             String transactionalId, Producer producer, List<Participant> participants, boolean verifyOnly) {
-        return submit(
+        return partitions.call(
                 reply -> new AddParticipants(transactionalId, producer.identity(), participants, verifyOnly, reply));
     }
 
@@ -123,19 +121,22 @@ public final class TransactionCoordinator {
      */
     public CompletableFuture<Producer> end(
             String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch) {
-        return this.<ProducerIdentity>submit(reply -> new EndTransaction(
+        return partitions
+                .<ProducerIdentity>call(reply -> new EndTransaction(
                         transactionalId, producer.identity(), commit, bumpsEpoch, InitProducer.NOT_REQUESTED, reply))
                 .thenApply(Producer::of);
     }
 
     public CompletableFuture<TransactionSummary> describe(String transactionalId) {
-        return this.<TransactionState>submit(reply -> new DescribeTransaction(transactionalId, reply))
+        return partitions
+                .<TransactionState>call(reply -> new DescribeTransaction(transactionalId, reply))
                 .thenApply(state -> TransactionSummary.of(transactionalId, state));
     }
 
     /** Queries the participating shards for the partitions to which the id's transaction has written. */
     public CompletableFuture<List<OpenPartition>> partitions(String transactionalId) {
-        return this.<TransactionState>submit(reply -> new DescribeTransaction(transactionalId, reply))
+        return partitions
+                .<TransactionState>call(reply -> new DescribeTransaction(transactionalId, reply))
                 .thenCompose(openPartitions::of);
     }
 
@@ -174,11 +175,5 @@ public final class TransactionCoordinator {
     /** Returns whether {@code name} is a transaction state. */
     public static boolean isState(String name) {
         return TransactionStatus.named(name).isPresent();
-    }
-
-    private <R> CompletableFuture<R> submit(Function<Reply<R>, TransactionRequest> request) {
-        FutureReply<R> reply = new FutureReply<>();
-        partitions.submit(request.apply(reply));
-        return reply.future();
     }
 }

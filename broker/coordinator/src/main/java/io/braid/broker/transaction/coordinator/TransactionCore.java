@@ -285,16 +285,6 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     /** Returns a reply that rejects the request once earlier records are committed. */
     private static Reply<Errors> rejecting(TransactionRequest request) {
-        return new Reply<>() {
-            @Override
-            public void send(Errors error) {
-                request.reject(error);
-            }
-
-            @Override
-            public void fail(Errors error) {
-                request.reject(error);
-            }
-        };
+        return Reply.of(request::reject, request::reject);
     }
 }

@@ -6,9 +6,9 @@ import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.CoordinatorPartitions;
-import io.braid.broker.coordinator.CoordinatorTimer;
 import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.coordinator.Reply;
+import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ProducerIds;
@@ -69,7 +69,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             TransactionalOffsets offsets,
             PeerCalls peers,
             ProducerIds producerIds,
-            CoordinatorTimer timer,
+            ThreadTimer timer,
             Executor background,
             CoordinatorMemory memory,
             TransactionEvents events) {}
@@ -104,10 +104,9 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         CoordinatorTopic topic = new CoordinatorTopic(
                 TOPIC,
                 metadata,
-                new CoordinatorTopic.TopicSpec(
-                        node.values().get(TransactionKeys.TOPIC_PARTITIONS),
-                        node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
-                        node.pools()));
+                node.values().get(TransactionKeys.TOPIC_PARTITIONS),
+                node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
+                node.pools());
         coordinator = new TransactionCoordinator(
                 partitions, topic, new OpenPartitions(node.nodeId(), metadata::image, local, node.peers()));
         peerHandler = new PeerHandler(metadata::image, local, this::joinLocally);
@@ -202,17 +201,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
 
     private CompletableFuture<Joined> joinLocally(Join request) {
         CompletableFuture<Joined> joined = new CompletableFuture<>();
-        partitions.submit(new JoinTransaction(request, new Reply<>() {
-            @Override
-            public void send(Joined response) {
-                joined.complete(response);
-            }
-
-            @Override
-            public void fail(Errors error) {
-                joined.complete(Joined.failed(error));
-            }
-        }));
+        partitions.submit(new JoinTransaction(
+                request, Reply.of(joined::complete, error -> joined.complete(Joined.failed(error)))));
         if (!joined.isDone()) {
             Runnable over = node.timer()
                     .after(JOIN_TIMEOUT.toMillis(), () -> joined.complete(Joined.failed(Errors.REQUEST_TIMED_OUT)));

@@ -7,8 +7,8 @@ import io.braid.broker.coordinator.CoordinatorState;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
-import io.braid.broker.coordinator.FutureReply;
 import io.braid.broker.coordinator.MemoryAccount;
+import io.braid.broker.coordinator.Reply;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.ReplayedRows;
 import io.braid.broker.share.Acknowledgement;
@@ -399,9 +399,9 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
     }
 
     CompletableFuture<?> committed() {
-        FutureReply<Errors> reply = new FutureReply<>();
-        responses.add(DeferredResponse.of(reply, Errors.NONE));
-        return reply.future();
+        CompletableFuture<Errors> committed = new CompletableFuture<>();
+        responses.add(DeferredResponse.of(Reply.completing(committed), Errors.NONE));
+        return committed;
     }
 
     /** Removes a queue from memory. */
