@@ -6,8 +6,8 @@ import io.braid.broker.coordinator.CoordinatorTopic;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.coordinator.ProducerIdentity;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
 import io.braid.image.TopicImage;
 import java.util.List;
 import java.util.Optional;
@@ -20,19 +20,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles AddOffsetsToTxn, which clients before KIP-890 send before they commit a group's offsets in a transaction. */
-public final class AddOffsetsToTxnHandler
+public record AddOffsetsToTxnHandler(
+        TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer)
         implements RespondingHandler<AddOffsetsToTxnRequestData, AddOffsetsToTxnResponseData> {
-    private static final int PRODUCER_FENCED_VERSION = 2;
-
-    private final TransactionCoordinator transactions;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-
-    public AddOffsetsToTxnHandler(TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer) {
-        this.transactions = transactions;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<AddOffsetsToTxnResponseData> respond(
@@ -55,7 +45,7 @@ public final class AddOffsetsToTxnHandler
         return transactions
                 .add(
                         request.transactionalId(),
-                        new Producer(request.producerId(), request.producerEpoch()),
+                        new ProducerIdentity(request.producerId(), request.producerEpoch()),
                         List.of(group),
                         false)
                 .thenApply(error -> failure(version, request, error));
@@ -64,7 +54,6 @@ public final class AddOffsetsToTxnHandler
     @Override
     public AddOffsetsToTxnResponseData failure(short version, AddOffsetsToTxnRequestData request, Errors error) {
         return new AddOffsetsToTxnResponseData()
-                .setErrorCode(TransactionAccess.forVersion(error, version, PRODUCER_FENCED_VERSION)
-                        .code());
+                .setErrorCode(TransactionAccess.forVersion(error, version).code());
     }
 }

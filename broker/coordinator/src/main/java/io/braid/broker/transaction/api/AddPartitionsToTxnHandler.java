@@ -6,8 +6,8 @@ import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.transaction.Participant;
+import io.braid.broker.transaction.coordinator.ProducerIdentity;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayList;
@@ -33,21 +33,10 @@ import org.apache.kafka.common.protocol.Errors;
  * coordinator stores only the shards of these partitions. From version 4, the request comes from brokers and may list
  * several transactions.
  */
-public final class AddPartitionsToTxnHandler
+public record AddPartitionsToTxnHandler(
+        TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer)
         implements RespondingHandler<AddPartitionsToTxnRequestData, AddPartitionsToTxnResponseData> {
-    private static final int PRODUCER_FENCED_VERSION = 2;
     private static final int BATCHED_VERSION = 4;
-
-    private final TransactionCoordinator transactions;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-
-    public AddPartitionsToTxnHandler(
-            TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer) {
-        this.transactions = transactions;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<AddPartitionsToTxnResponseData> respond(
@@ -90,15 +79,12 @@ public final class AddPartitionsToTxnHandler
                 return error == Errors.NONE ? Errors.OPERATION_NOT_ATTEMPTED : error;
             }));
         }
-        Producer producer = new Producer(transaction.producerId(), transaction.producerEpoch());
+        ProducerIdentity producer = new ProducerIdentity(transaction.producerId(), transaction.producerEpoch());
         return transactions
                 .add(transaction.transactionalId(), producer, List.copyOf(shards), transaction.verifyOnly())
                 .handle((error, thrown) -> all(
                         transaction,
-                        TransactionAccess.forVersion(
-                                thrown == null ? error : Errors.forException(thrown),
-                                version,
-                                PRODUCER_FENCED_VERSION)));
+                        TransactionAccess.forVersion(thrown == null ? error : Errors.forException(thrown), version)));
     }
 
     private Errors validate(Caller caller, boolean fromClient, ClusterImage image, String name, int partition) {

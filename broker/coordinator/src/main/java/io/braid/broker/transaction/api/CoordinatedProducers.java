@@ -2,8 +2,8 @@ package io.braid.broker.transaction.api;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.TransactionalProducers;
+import io.braid.broker.transaction.coordinator.ProducerIdentity;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,19 +15,13 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 /**
  * Handles InitProducerId with a transactional id. Rejects two-phase commit (KIP-939) as Kafka does when it is disabled.
  */
-public final class CoordinatedProducers implements TransactionalProducers {
-    private final TransactionCoordinator transactions;
-    private final ForcedAborts aborts;
+public record CoordinatedProducers(TransactionCoordinator transactions, ForcedAborts aborts)
+        implements TransactionalProducers {
 
     /** Receives the open transactions that a request aborts by fencing their producer. Called on shard threads. */
     @FunctionalInterface
     public interface ForcedAborts {
         void onAbort(Caller caller, String transactionalId, long producerId);
-    }
-
-    public CoordinatedProducers(TransactionCoordinator transactions, ForcedAborts aborts) {
-        this.aborts = aborts;
-        this.transactions = transactions;
     }
 
     @Override
@@ -36,9 +30,9 @@ public final class CoordinatedProducers implements TransactionalProducers {
         if (rejection != Errors.NONE) {
             return CompletableFuture.failedFuture(rejection.exception());
         }
-        Optional<Producer> expected = request.producerId() == RecordBatch.NO_PRODUCER_ID
+        Optional<ProducerIdentity> expected = request.producerId() == RecordBatch.NO_PRODUCER_ID
                 ? Optional.empty()
-                : Optional.of(new Producer(request.producerId(), request.producerEpoch()));
+                : Optional.of(new ProducerIdentity(request.producerId(), request.producerEpoch()));
         return transactions
                 .init(
                         request.transactionalId(),

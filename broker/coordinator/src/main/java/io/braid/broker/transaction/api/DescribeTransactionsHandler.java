@@ -28,18 +28,9 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Handles DescribeTransactions. The state comes from the coordinator, and the partitions from the participating shards.
  */
-public final class DescribeTransactionsHandler
+public record DescribeTransactionsHandler(
+        TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer)
         implements ChargingHandler<DescribeTransactionsRequestData, DescribeTransactionsResponseData> {
-    private final TransactionCoordinator transactions;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-
-    public DescribeTransactionsHandler(
-            TransactionCoordinator transactions, MetadataSource metadata, Authorizer authorizer) {
-        this.transactions = transactions;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<DescribeTransactionsResponseData> respond(

@@ -4,8 +4,8 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.handler.ClientSoftware;
 import io.braid.broker.handler.RespondingHandler;
+import io.braid.broker.transaction.coordinator.ProducerIdentity;
 import io.braid.broker.transaction.coordinator.TransactionCoordinator;
-import io.braid.broker.transaction.coordinator.TransactionCoordinator.Producer;
 import io.braid.protocol.network.RequestContext;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
@@ -17,20 +17,12 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles EndTxn, which commits or aborts a transaction. From version 5, every transaction bumps the producer epoch and
  * the response carries the new one (KIP-890).
  */
-public final class EndTxnHandler implements RespondingHandler<EndTxnRequestData, EndTxnResponseData> {
-    private static final int PRODUCER_FENCED_VERSION = 2;
+public record EndTxnHandler(TransactionCoordinator transactions, Authorizer authorizer)
+        implements RespondingHandler<EndTxnRequestData, EndTxnResponseData> {
     private static final int EPOCH_BUMP_VERSION = 5;
 
     /** Braid's 0.2.0 producer, which reports this version. It recovers from a timeout only after INVALID_TXN_STATE. */
     private static final ClientSoftware RELEASED_PRODUCER = new ClientSoftware("braid-client", "0.1.0");
-
-    private final TransactionCoordinator transactions;
-    private final Authorizer authorizer;
-
-    public EndTxnHandler(TransactionCoordinator transactions, Authorizer authorizer) {
-        this.transactions = transactions;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<EndTxnResponseData> respondTo(RequestContext context, EndTxnRequestData request) {
@@ -68,14 +60,13 @@ public final class EndTxnHandler implements RespondingHandler<EndTxnRequestData,
                         new EndTxnResponseData().setProducerId(next.id()).setProducerEpoch(next.epoch()));
     }
 
-    private static Producer producerOf(EndTxnRequestData request) {
-        return new Producer(request.producerId(), request.producerEpoch());
+    private static ProducerIdentity producerOf(EndTxnRequestData request) {
+        return new ProducerIdentity(request.producerId(), request.producerEpoch());
     }
 
     @Override
     public EndTxnResponseData failure(short version, EndTxnRequestData request, Errors error) {
         return new EndTxnResponseData()
-                .setErrorCode(TransactionAccess.forVersion(error, version, PRODUCER_FENCED_VERSION)
-                        .code());
+                .setErrorCode(TransactionAccess.forVersion(error, version).code());
     }
 }

@@ -19,17 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles ListTransactions: lists the transactional ids that this broker coordinates, filtered by state, producer,
  * duration and pattern.
  */
-public final class ListTransactionsHandler
+public record ListTransactionsHandler(TransactionCoordinator transactions, Authorizer authorizer, LongSupplier clockMs)
         implements RespondingHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
-    private final TransactionCoordinator transactions;
-    private final Authorizer authorizer;
-    private final LongSupplier clockMs;
-
-    public ListTransactionsHandler(TransactionCoordinator transactions, Authorizer authorizer, LongSupplier clockMs) {
-        this.transactions = transactions;
-        this.authorizer = authorizer;
-        this.clockMs = clockMs;
-    }
 
     @Override
     public CompletableFuture<ListTransactionsResponseData> respond(

@@ -16,16 +16,8 @@ import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListTransactionsPage, which is ListTransactions with pagination, ordered by id. */
-final class TransactionsPageHandler implements RespondingHandler<ListPageRequest, ListPageResponse> {
-    private final TransactionCoordinator transactions;
-    private final Authorizer authorizer;
-    private final LongSupplier clockMs;
-
-    TransactionsPageHandler(TransactionCoordinator transactions, Authorizer authorizer, LongSupplier clockMs) {
-        this.transactions = transactions;
-        this.authorizer = authorizer;
-        this.clockMs = clockMs;
-    }
+record TransactionsPageHandler(TransactionCoordinator transactions, Authorizer authorizer, LongSupplier clockMs)
+        implements RespondingHandler<ListPageRequest, ListPageResponse> {
 
     @Override
     public CompletableFuture<ListPageResponse> respond(Caller caller, short version, ListPageRequest request) {

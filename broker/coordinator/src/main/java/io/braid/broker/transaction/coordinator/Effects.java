@@ -1,6 +1,5 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
 import java.util.List;
@@ -21,19 +20,23 @@ interface Effects {
         public MarkerRequest {
             participants = List.copyOf(participants);
         }
+
+        MarkerResults results(List<Participant> ended, List<Participant> failed) {
+            return new MarkerResults(transactionalId, end.stamp(), ended, failed);
+        }
     }
 
-    Reply<MarkerRequest> sendMarkers();
+    void sendMarkers(MarkerRequest request);
 
     /** Reports that a transaction completed without these participants; see {@link DeferredMarker}. */
-    Reply<MarkerRequest> deferred();
+    void onDeferred(MarkerRequest request);
 
     /** Reports that the transaction of an id was aborted because it timed out. */
-    Reply<String> timedOut();
+    void onTimedOut(String transactionalId);
 
     /**
      * Allocates a producer id. The function receives the id, or -1 if none is available, and returns the follow-up
      * request.
      */
-    Reply<LongFunction<TransactionRequest>> producerId();
+    void allocateProducerId(LongFunction<TransactionRequest> then);
 }

@@ -109,10 +109,6 @@ record EndTransaction(
 
     private void respond(TransactionContext context, TransactionState state) {
         boolean rotates = state.nextProducerId() != TransactionState.NO_PRODUCER;
-        context.respond(
-                reply,
-                rotates
-                        ? new ProducerIdentity(state.nextProducerId(), (short) 0)
-                        : new ProducerIdentity(state.producerId(), state.producerEpoch()));
+        context.respond(reply, rotates ? new ProducerIdentity(state.nextProducerId(), (short) 0) : state.producer());
     }
 }

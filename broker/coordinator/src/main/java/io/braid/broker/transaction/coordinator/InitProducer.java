@@ -91,7 +91,7 @@ record InitProducer(
         short former = expected.map(ProducerIdentity::epoch).orElse(TransactionState.NO_EPOCH);
         boolean usable = !state.predatesRestore(context.image());
         if (usable && !current && state.producerEpoch() <= TransactionState.LAST_EPOCH) {
-            respond(context, state); // the producer missed a response, or its transaction timed out
+            context.respond(reply, state.producer()); // the producer missed a response, or its transaction timed out
         } else if (usable && !state.isExhausted()) {
             assign(context, state.renewed(former, timeoutMs, context.nowMs()));
         } else if (hasFreshId(context)) {
@@ -111,10 +111,6 @@ record InitProducer(
 
     private void assign(TransactionContext context, TransactionState state) {
         context.write(key, state);
-        respond(context, state);
-    }
-
-    private void respond(TransactionContext context, TransactionState state) {
-        context.respond(reply, new ProducerIdentity(state.producerId(), state.producerEpoch()));
+        context.respond(reply, state.producer());
     }
 }

@@ -13,14 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The transaction participants (shards and offsets partitions) that this broker leads. Thread-safe. */
-final class LocalParticipants {
-    private final TransactionalShards shards;
-    private final TransactionalOffsets offsets;
-
-    LocalParticipants(TransactionalShards shards, TransactionalOffsets offsets) {
-        this.shards = shards;
-        this.offsets = offsets;
-    }
+record LocalParticipants(TransactionalShards shards, TransactionalOffsets offsets) {
 
     /** Sends an outcome to local participants and returns their error codes in order. */
     CompletableFuture<List<Errors>> end(TransactionEnd end, List<Recipient> targets) {

@@ -56,13 +56,13 @@ final class Participants {
         return Arrays.binarySearch(one.kind() == Kind.SHARD ? shards : offsets, one.id()) >= 0;
     }
 
-    boolean isEmpty() {
-        return shards.length + offsets.length == 0;
+    int size() {
+        return shards.length + offsets.length;
     }
 
     /** Returns the shards and then the offsets partitions, each in ascending order. */
     List<Participant> toList() {
-        List<Participant> all = new ArrayList<>(shards.length + offsets.length);
+        List<Participant> all = new ArrayList<>(size());
         for (int shard : shards) {
             all.add(Participant.shard(shard));
         }

@@ -2,6 +2,7 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.peer.OpenPartitionsRequest;
 import io.braid.broker.peer.OpenPartitionsResponse;
+import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.TransactionEndRequest;
 import io.braid.broker.peer.TransactionEndResponse;
@@ -10,52 +11,27 @@ import io.braid.broker.peer.TransactionJoinResponse;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
 import io.braid.image.ClusterImage;
-import io.braid.protocol.network.RequestContext;
-import io.braid.protocol.network.RequestHandler;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Handles transaction requests from other brokers. Thread-safe. */
-public final class PeerHandler implements RequestHandler {
-    private final Supplier<ClusterImage> image;
-    private final LocalParticipants local;
-    private final Function<Join, CompletableFuture<Joined>> joins;
+/**
+ * Handles transaction requests from other brokers. Thread-safe.
+ *
+ * @param joins processes a join locally, or reports that another broker is the coordinator
+ */
+record PeerHandler(
+        Supplier<ClusterImage> image, LocalParticipants local, Function<Join, CompletableFuture<Joined>> joins) {
 
-    /** @param joins processes a join locally, or reports that another broker is the coordinator */
-    PeerHandler(
-            Supplier<ClusterImage> image, LocalParticipants local, Function<Join, CompletableFuture<Joined>> joins) {
-        this.image = image;
-        this.local = local;
-        this.joins = joins;
-    }
-
-    @Override
-    public void handle(RequestContext context) {
-        Optional<CompletableFuture<ApiMessage>> response = respond(context.apiKey(), context.body());
-        if (response.isEmpty()) {
-            context.close("no handler for API key " + context.apiKey());
-        } else {
-            var unused = response.get().thenAccept(context::reply);
-        }
-    }
-
-    /**
-     * Returns the response, which completes on any thread and never exceptionally, or empty if the API is not a
-     * transaction API.
-     */
-    public Optional<CompletableFuture<ApiMessage>> respond(short apiKey, ApiMessage request) {
-        return switch (apiKey) {
-            case ReplicationApis.TRANSACTION_JOIN -> Optional.of(join((TransactionJoinRequest) request));
-            case ReplicationApis.TRANSACTION_END -> Optional.of(end((TransactionEndRequest) request));
-            case ReplicationApis.OPEN_PARTITIONS -> Optional.of(open((OpenPartitionsRequest) request));
-            default -> Optional.empty();
-        };
+    /** Registers the handlers, whose responses complete on any thread and never exceptionally. */
+    void addTo(PeerHandlers handlers) {
+        handlers.respond(ReplicationApis.TRANSACTION_JOIN, TransactionJoinRequest.class, this::join);
+        handlers.respond(ReplicationApis.TRANSACTION_END, TransactionEndRequest.class, this::end);
+        handlers.respond(ReplicationApis.OPEN_PARTITIONS, OpenPartitionsRequest.class, this::open);
     }
 
     private CompletableFuture<ApiMessage> join(TransactionJoinRequest request) {

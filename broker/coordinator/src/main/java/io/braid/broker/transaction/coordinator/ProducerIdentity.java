@@ -2,8 +2,8 @@ package io.braid.broker.transaction.coordinator;
 
 import org.apache.kafka.common.protocol.Errors;
 
-/** The producer id and epoch in a request. Immutable. */
-record ProducerIdentity(long id, short epoch) {
+/** A producer's id and epoch. Immutable. */
+public record ProducerIdentity(long id, short epoch) {
     /** Checks that this producer owns the transactional id, and returns the same errors as Kafka if it does not. */
     Errors check(TransactionState state) {
         if (id != state.producerId()) {

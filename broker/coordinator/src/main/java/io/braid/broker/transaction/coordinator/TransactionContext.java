@@ -8,6 +8,7 @@ import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -99,9 +100,14 @@ final class TransactionContext {
         core.open(request.key()).await(request, nowMs);
     }
 
+    /** Queues a side effect, which starts once all records written so far are committed, and never if that fails. */
+    void afterCommit(Consumer<Effects> effect) {
+        respond(Reply.of(effect, error -> {}), core.effects());
+    }
+
     /** Allocates a producer id and continues with the request that {@code then} builds from it. */
     void withProducerId(LongFunction<TransactionRequest> then) {
-        respond(core.effects().producerId(), then);
+        afterCommit(effects -> effects.allocateProducerId(then));
     }
 
     /** Sends the decided outcome to the participants, or completes the transaction immediately if there are none. */

@@ -27,26 +27,15 @@ public final class TransactionCoordinator {
 
     private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
     private final CoordinatorTopic topic;
-    private final OpenPartitions openPartitions;
+    private final ParticipantCalls participantCalls;
 
     TransactionCoordinator(
             CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions,
             CoordinatorTopic topic,
-            OpenPartitions openPartitions) {
+            ParticipantCalls participantCalls) {
         this.partitions = partitions;
         this.topic = topic;
-        this.openPartitions = openPartitions;
-    }
-
-    /** A producer's id and epoch. */
-    public record Producer(long id, short epoch) {
-        private static Producer of(ProducerIdentity identity) {
-            return new Producer(identity.id(), identity.epoch());
-        }
-
-        private ProducerIdentity identity() {
-            return new ProducerIdentity(id, epoch);
-        }
+        this.participantCalls = participantCalls;
     }
 
     /**
@@ -55,15 +44,20 @@ public final class TransactionCoordinator {
      * @param startedMs the start of its latest transaction, or -1 if there was none
      */
     public record TransactionSummary(
-            String transactionalId, Producer producer, String state, int timeoutMs, long startedMs, boolean open) {
+            String transactionalId,
+            ProducerIdentity producer,
+            String state,
+            int timeoutMs,
+            long startedMs,
+            boolean open) {
         private static TransactionSummary of(String id, TransactionState state) {
             return new TransactionSummary(
                     id,
-                    new Producer(state.producerId(), state.producerEpoch()),
+                    state.producer(),
                     state.status().protocolName(),
                     state.timeoutMs(),
                     state.startedMs(),
-                    !state.participants().isEmpty());
+                    state.participants().size() > 0);
         }
     }
 
@@ -84,22 +78,14 @@ public final class TransactionCoordinator {
      * @param expected the producer's current id and epoch, if it is recovering from an error
      * @param onForcedAbort receives the producer id of an open transaction that the request aborts, on the shard thread
      */
-    public CompletableFuture<Producer> init(
+    public CompletableFuture<ProducerIdentity> init(
             String transactionalId,
             String user,
             int timeoutMs,
-            Optional<Producer> expected,
+            Optional<ProducerIdentity> expected,
             LongConsumer onForcedAbort) {
-        return partitions
-                .<ProducerIdentity>call(reply -> new InitProducer(
-                        transactionalId,
-                        user,
-                        timeoutMs,
-                        expected.map(Producer::identity),
-                        InitProducer.NOT_REQUESTED,
-                        reply,
-                        onForcedAbort))
-                .thenApply(Producer::of);
+        return partitions.<ProducerIdentity>call(reply -> new InitProducer(
+                transactionalId, user, timeoutMs, expected, InitProducer.NOT_REQUESTED, reply, onForcedAbort));
     }
 
     /**
@@ -108,9 +94,9 @@ public final class TransactionCoordinator {
      * @param verifyOnly whether to only check that the participants are in the transaction
      */
     public CompletableFuture<Errors> add(
-            String transactionalId, Producer producer, List<Participant> participants, boolean verifyOnly) {
+            String transactionalId, ProducerIdentity producer, List<Participant> participants, boolean verifyOnly) {
         return partitions.call(
-                reply -> new AddParticipants(transactionalId, producer.identity(), participants, verifyOnly, reply));
+                reply -> new AddParticipants(transactionalId, producer, participants, verifyOnly, reply));
     }
 
     /**
@@ -119,12 +105,10 @@ public final class TransactionCoordinator {
      *
      * @param bumpsEpoch whether every transaction bumps the producer epoch
      */
-    public CompletableFuture<Producer> end(
-            String transactionalId, Producer producer, boolean commit, boolean bumpsEpoch) {
-        return partitions
-                .<ProducerIdentity>call(reply -> new EndTransaction(
-                        transactionalId, producer.identity(), commit, bumpsEpoch, InitProducer.NOT_REQUESTED, reply))
-                .thenApply(Producer::of);
+    public CompletableFuture<ProducerIdentity> end(
+            String transactionalId, ProducerIdentity producer, boolean commit, boolean bumpsEpoch) {
+        return partitions.<ProducerIdentity>call(reply ->
+                new EndTransaction(transactionalId, producer, commit, bumpsEpoch, InitProducer.NOT_REQUESTED, reply));
     }
 
     public CompletableFuture<TransactionSummary> describe(String transactionalId) {
@@ -137,7 +121,7 @@ public final class TransactionCoordinator {
     public CompletableFuture<List<OpenPartition>> partitions(String transactionalId) {
         return partitions
                 .<TransactionState>call(reply -> new DescribeTransaction(transactionalId, reply))
-                .thenCompose(openPartitions::of);
+                .thenCompose(participantCalls::openPartitions);
     }
 
     /**

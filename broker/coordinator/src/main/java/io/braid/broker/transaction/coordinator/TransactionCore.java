@@ -9,6 +9,7 @@ import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -87,7 +88,8 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     @Override
     public List<DeferredResponse<?>> onUnload(Errors error) {
         List<DeferredResponse<?>> responses = new ArrayList<>();
-        open.values().forEach(one -> one.takeWaiting().forEach(request -> responses.add(rejection(request, error))));
+        open.values().forEach(one -> one.takeWaiting()
+                .forEach(request -> responses.add(DeferredResponse.of(rejecting(request), error))));
         return responses;
     }
 
@@ -132,12 +134,11 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         }
         if (state.status() == TransactionStatus.ONGOING && timeoutAtMs(id, state) <= context.nowMs()) {
             abort(context, id, state, state.producerEpoch()); // the producer may recover (KIP-588)
-            context.respond(effects.timedOut(), id);
+            context.afterCommit(effects -> effects.onTimedOut(id));
         }
         for (DeferredMarker marker : state.deferred()) {
-            context.respond(
-                    effects.sendMarkers(),
-                    new Effects.MarkerRequest(id, marker.end(), List.of(Participant.shard(marker.shardId()))));
+            MarkerRequest request = new MarkerRequest(id, marker.end(), List.of(Participant.shard(marker.shardId())));
+            context.afterCommit(effects -> effects.sendMarkers(request));
         }
         OpenTransaction transaction = open.get(id);
         if (transaction != null) {
@@ -168,13 +169,6 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         context.end(id);
     }
 
-    /**
-     * Returns the start time of the oldest open or completing transaction, or {@link Long#MAX_VALUE} if there is none.
-     */
-    long oldestStartMs() {
-        return states.oldestStartMs();
-    }
-
     // ---- completing transactions
 
     /** Starts completing a transaction; see {@link TransactionContext#end}. */
@@ -190,7 +184,8 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     private void sendMarkers(TransactionContext context, String id, List<Participant> participants) {
         if (!participants.isEmpty()) {
-            context.respond(effects.sendMarkers(), new Effects.MarkerRequest(id, outcome(id), participants));
+            MarkerRequest request = new MarkerRequest(id, outcome(id), participants);
+            context.afterCommit(effects -> effects.sendMarkers(request));
         }
     }
 
@@ -228,7 +223,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         TransactionEnd end = outcome(id);
         List<DeferredMarker> markers = new ArrayList<>(state.deferred());
         shards.forEach(shard -> markers.add(new DeferredMarker(shard.id(), end)));
-        context.respond(effects.deferred(), new Effects.MarkerRequest(id, end, shards));
+        context.afterCommit(effects -> effects.onDeferred(new MarkerRequest(id, end, shards)));
         ended(context, id, state.withDeferred(markers));
     }
 
@@ -277,10 +272,6 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         if (transaction != null) {
             deadlines.schedule(id, transaction.nextDeadlineMs());
         }
-    }
-
-    private static DeferredResponse<?> rejection(TransactionRequest request, Errors error) {
-        return DeferredResponse.of(rejecting(request), error);
     }
 
     /** Returns a reply that rejects the request once earlier records are committed. */

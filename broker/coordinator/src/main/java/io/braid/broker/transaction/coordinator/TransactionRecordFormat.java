@@ -4,10 +4,16 @@ import io.braid.broker.coordinator.RecordFormat;
 import io.braid.broker.coordinator.RecordLayout;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
+import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.UnknownFormatException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Kafka's layout for transaction records (TransactionLogKey, and version 1 of TransactionLogValue), used because tools
@@ -36,13 +42,38 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     private static final short KEY_VERSION = 0;
     private static final short VALUE_VERSION = 1;
 
-    private static final int PREVIOUS_PRODUCER = 0;
-    private static final int NEXT_PRODUCER = 1;
-    private static final int CLIENT_VERSION = 2;
-    private static final int SHARDS = 1000;
-    private static final int OFFSETS = 1001;
-    private static final int LAST_EPOCH = 1002;
-    private static final int DEFERRED_MARKERS = 1003;
+    /** A tagged field, which is omitted while it has the value {@code absent}. */
+    private record Tag<T>(int number, T absent, BiConsumer<ByteWriter, T> writer, Function<ByteReader, T> reader) {
+        void put(Map<Integer, byte[]> tags, T value) {
+            if (!Objects.deepEquals(value, absent)) {
+                ByteWriter field = new ByteWriter(Long.BYTES);
+                writer.accept(field, value);
+                tags.put(number, field.toByteArray());
+            }
+        }
+
+        T get(Map<Integer, byte[]> tags) {
+            return tags.containsKey(number) ? reader.apply(new ByteReader(tags.get(number))) : absent;
+        }
+    }
+
+    private static final Tag<Long> PREVIOUS_PRODUCER =
+            new Tag<>(0, TransactionState.NO_PRODUCER, ByteWriter::writeLong, ByteReader::readLong);
+    private static final Tag<Long> NEXT_PRODUCER =
+            new Tag<>(1, TransactionState.NO_PRODUCER, ByteWriter::writeLong, ByteReader::readLong);
+    private static final Tag<Short> CLIENT_VERSION =
+            new Tag<>(2, (short) 0, ByteWriter::writeInt16, ByteReader::readInt16);
+    private static final Tag<int[]> SHARDS =
+            new Tag<>(1000, new int[0], TransactionRecordFormat::writeIds, TransactionRecordFormat::readIds);
+    private static final Tag<int[]> OFFSETS =
+            new Tag<>(1001, new int[0], TransactionRecordFormat::writeIds, TransactionRecordFormat::readIds);
+    private static final Tag<Short> LAST_EPOCH =
+            new Tag<>(1002, TransactionState.NO_EPOCH, ByteWriter::writeInt16, ByteReader::readInt16);
+    private static final Tag<List<DeferredMarker>> DEFERRED_MARKERS = new Tag<>(
+            1003,
+            List.of(),
+            (out, markers) -> out.writeList(markers, MarkerCodecs::writeDeferredMarker),
+            in -> in.readList(MarkerCodecs::readDeferredMarker));
 
     /** The {@code transaction.version} of clients that bump the epoch with every transaction. */
     private static final short EPOCH_BUMP_VERSION = 2;
@@ -84,65 +115,25 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
     }
 
     private static void writeTags(ByteWriter out, TransactionState state) {
-        ByteWriter tags = new ByteWriter(48);
-        int count = 0;
-        count += longTag(tags, PREVIOUS_PRODUCER, state.previousProducerId());
-        count += longTag(tags, NEXT_PRODUCER, state.nextProducerId());
-        count += shortTag(tags, CLIENT_VERSION, state.bumpsEpoch() ? EPOCH_BUMP_VERSION : 0, 0);
-        count += idsTag(tags, SHARDS, state.participants().shards());
-        count += idsTag(tags, OFFSETS, state.participants().offsets());
-        count += shortTag(tags, LAST_EPOCH, state.lastEpoch(), TransactionState.NO_EPOCH);
-        count += deferredTag(tags, state.deferred());
-        out.writeVarint(count);
-        out.writeRaw(tags.toByteArray());
-    }
-
-    private static int longTag(ByteWriter out, int tag, long value) {
-        if (value == TransactionState.NO_PRODUCER) {
-            return 0;
-        }
-        out.writeVarint(tag);
-        out.writeVarint(Long.BYTES);
-        out.writeLong(value);
-        return 1;
-    }
-
-    private static int shortTag(ByteWriter out, int tag, short value, int none) {
-        if (value == none) {
-            return 0;
-        }
-        out.writeVarint(tag);
-        out.writeVarint(Short.BYTES);
-        out.writeInt16(value);
-        return 1;
+        Map<Integer, byte[]> tags = new TreeMap<>();
+        PREVIOUS_PRODUCER.put(tags, state.previousProducerId());
+        NEXT_PRODUCER.put(tags, state.nextProducerId());
+        CLIENT_VERSION.put(tags, state.bumpsEpoch() ? EPOCH_BUMP_VERSION : 0);
+        SHARDS.put(tags, state.participants().shards());
+        OFFSETS.put(tags, state.participants().offsets());
+        LAST_EPOCH.put(tags, state.lastEpoch());
+        DEFERRED_MARKERS.put(tags, state.deferred());
+        out.writeMap(tags, ByteWriter::writeVarint, ByteWriter::writeBytes);
     }
 
     /** Writes sorted ids as deltas. */
-    private static int idsTag(ByteWriter out, int tag, int[] ids) {
-        if (ids.length == 0) {
-            return 0;
-        }
-        ByteWriter list = new ByteWriter(2 * ids.length + 2);
-        list.writeVarint(ids.length);
+    private static void writeIds(ByteWriter out, int[] ids) {
+        out.writeVarint(ids.length);
         int before = 0;
         for (int id : ids) {
-            list.writeVarint(id - before);
+            out.writeVarint(id - before);
             before = id;
         }
-        out.writeVarint(tag);
-        out.writeBytes(list.toByteArray());
-        return 1;
-    }
-
-    private static int deferredTag(ByteWriter out, List<DeferredMarker> markers) {
-        if (markers.isEmpty()) {
-            return 0;
-        }
-        ByteWriter list = new ByteWriter(24 * markers.size());
-        list.writeList(markers, MarkerCodecs::writeDeferredMarker);
-        out.writeVarint(DEFERRED_MARKERS);
-        out.writeBytes(list.toByteArray());
-        return 1;
     }
 
     // ---- reading
@@ -171,46 +162,27 @@ final class TransactionRecordFormat implements RecordFormat<TransactionRecord>, 
         expect((short) in.readVarint(), (short) 0);
         long updatedMs = in.readLong();
         long startedMs = in.readLong();
-        long previous = TransactionState.NO_PRODUCER;
-        long next = TransactionState.NO_PRODUCER;
-        short lastEpoch = TransactionState.NO_EPOCH;
-        short version = 0;
-        int[] shards = {};
-        int[] offsets = {};
-        List<DeferredMarker> deferred = List.of();
-        for (int left = in.readVarint(); left > 0; left--) {
-            int tag = in.readVarint();
-            ByteReader field = new ByteReader(in.readBytes());
-            switch (tag) {
-                case PREVIOUS_PRODUCER -> previous = field.readLong();
-                case NEXT_PRODUCER -> next = field.readLong();
-                case CLIENT_VERSION -> version = field.readInt16();
-                case SHARDS -> shards = ids(field);
-                case OFFSETS -> offsets = ids(field);
-                case LAST_EPOCH -> lastEpoch = field.readInt16();
-                case DEFERRED_MARKERS -> deferred = field.readList(MarkerCodecs::readDeferredMarker);
-                default -> {} // a tag from a newer version
-            }
-        }
+        // Tags from a newer version are ignored.
+        Map<Integer, byte[]> tags = in.readMap(ByteReader::readVarint, ByteReader::readBytes);
         return new TransactionState(
                 producerId,
-                previous,
-                next,
+                PREVIOUS_PRODUCER.get(tags),
+                NEXT_PRODUCER.get(tags),
                 epoch,
-                lastEpoch,
+                LAST_EPOCH.get(tags),
                 timeoutMs,
                 status,
-                Participants.of(shards, offsets),
+                Participants.of(SHARDS.get(tags), OFFSETS.get(tags)),
                 updatedMs,
                 startedMs,
-                version >= EPOCH_BUMP_VERSION,
-                deferred);
+                CLIENT_VERSION.get(tags) >= EPOCH_BUMP_VERSION,
+                DEFERRED_MARKERS.get(tags));
     }
 
-    private static int[] ids(ByteReader in) {
+    private static int[] readIds(ByteReader in) {
         int count = in.readVarint();
         if (count < 0 || count > in.remaining()) {
-            throw new io.braid.protocol.message.MalformedException("invalid id count " + count);
+            throw new MalformedException("invalid id count " + count);
         }
         int[] ids = new int[count];
         int before = 0;

@@ -24,6 +24,7 @@ import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.broker.transaction.TransactionalOffsets;
 import io.braid.broker.transaction.TransactionalShards;
+import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -77,7 +78,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     private final Node node;
     private final CoordinatorPartitions<TransactionCore, TransactionRecord, TransactionRequest> partitions;
     private final TransactionCoordinator coordinator;
-    private final MarkerSender messages;
+    private final ParticipantCalls participants;
     private final PeerHandler peerHandler;
 
     public TransactionService(Node node) {
@@ -87,7 +88,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
         TransactionConfig config = config(node.values());
         Effects effects = new ShellEffects();
         TransactionRecordFormat format = new TransactionRecordFormat();
-        messages = new MarkerSender(node.nodeId(), metadata::image, local, node.peers());
+        participants = new ParticipantCalls(node.nodeId(), metadata::image, local, node.peers());
         partitions = new CoordinatorPartitions<>(TOPIC, node.timer(), node.nodeId(), metadata::image, (topic, p) -> {
             Stamps stamps = new Stamps(metadata.image().shardOf(topic, p), node.nodeId());
             return new CoordinatorPartition<>(
@@ -107,46 +108,35 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
                 node.values().get(TransactionKeys.TOPIC_PARTITIONS),
                 node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
                 node.pools());
-        coordinator = new TransactionCoordinator(
-                partitions, topic, new OpenPartitions(node.nodeId(), metadata::image, local, node.peers()));
+        coordinator = new TransactionCoordinator(partitions, topic, participants);
         peerHandler = new PeerHandler(metadata::image, local, this::joinLocally);
     }
 
     /** Executes the side effects that cores request. */
     private final class ShellEffects implements Effects {
-        private final Reply<MarkerRequest> ending =
-                MarkerSender.whenCommitted(order -> messages.send(order, partitions::submit));
-        private final Reply<LongFunction<TransactionRequest>> producerId = MarkerSender.whenCommitted(then -> {
-            var unused = node.producerIds().next().thenAccept(id -> partitions.submit(then.apply(id.orElse(-1))));
-        });
-
-        private final Reply<String> timedOut = MarkerSender.whenCommitted(id -> {
-            LOG.info("event=transaction_timed_out transactional_id={}", id);
-            node.events().timedOut();
-        });
+        @Override
+        public void sendMarkers(MarkerRequest request) {
+            participants.sendMarkers(request, partitions::submit);
+        }
 
         @Override
-        public Reply<MarkerRequest> deferred() {
-            return MarkerSender.whenCommitted(order -> LOG.warn(
+        public void onDeferred(MarkerRequest request) {
+            LOG.warn(
                     "event=transaction_markers_deferred transactional_id={} commit={} shards={}",
-                    order.transactionalId(),
-                    order.end().commit(),
-                    order.participants().stream().map(Participant::id).toList()));
+                    request.transactionalId(),
+                    request.end().commit(),
+                    request.participants().stream().map(Participant::id).toList());
         }
 
         @Override
-        public Reply<String> timedOut() {
-            return timedOut;
+        public void onTimedOut(String transactionalId) {
+            LOG.info("event=transaction_timed_out transactional_id={}", transactionalId);
+            node.events().timedOut();
         }
 
         @Override
-        public Reply<MarkerRequest> sendMarkers() {
-            return ending;
-        }
-
-        @Override
-        public Reply<LongFunction<TransactionRequest>> producerId() {
-            return producerId;
+        public void allocateProducerId(LongFunction<TransactionRequest> then) {
+            var unused = node.producerIds().next().thenAccept(id -> partitions.submit(then.apply(id.orElse(-1))));
         }
     }
 
@@ -155,11 +145,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     }
 
     public void addTo(PeerHandlers peerHandlers) {
-        peerHandlers.register(
-                peerHandler,
-                ReplicationApis.TRANSACTION_JOIN,
-                ReplicationApis.TRANSACTION_END,
-                ReplicationApis.OPEN_PARTITIONS);
+        peerHandler.addTo(peerHandlers);
     }
 
     public void schedule(Scheduler scheduler) {
@@ -214,7 +200,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
     /** Asynchronously reports the age of the oldest transaction. */
     public void measure(long nowMs) {
         var unused = partitions
-                .inspectFitting(core -> List.of(core.oldestStartMs()))
+                .inspectFitting(core -> List.of(core.state().oldestStartMs()))
                 .thenAccept(starts -> {
                     long oldestMs =
                             starts.stream().mapToLong(start -> start).min().orElse(Long.MAX_VALUE);

@@ -51,9 +51,7 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
     }
 
     private static long bytes(TransactionState state) {
-        int participants =
-                state.participants().shards().length + state.participants().offsets().length;
-        return (long) Math.max(0, participants - PREPAID_PARTICIPANTS) * Integer.BYTES
+        return (long) Math.max(0, state.participants().size() - PREPAID_PARTICIPANTS) * Integer.BYTES
                 + (long) state.deferred().size() * DEFERRED_MARKER_BYTES;
     }
 

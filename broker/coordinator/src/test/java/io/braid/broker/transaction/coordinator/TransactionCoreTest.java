@@ -177,7 +177,7 @@ class TransactionCoreTest {
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.PREPARE_COMMIT);
         driver.acknowledgeMarkers();
         assertThat(driver.state("t").status()).isEqualTo(TransactionStatus.COMPLETE_COMMIT);
-        assertThat(driver.state("t").participants().isEmpty()).isTrue();
+        assertThat(driver.state("t").participants().toList().isEmpty()).isTrue();
     }
 
     @Test
@@ -307,12 +307,12 @@ class TransactionCoreTest {
         driver.advance(TransactionDriver.TIMEOUT_MS - 1);
         assertThat(driver.markerRequests).isEmpty();
         assertThat(driver.timedOut).isEmpty();
-        assertThat(driver.core.oldestStartMs()).isEqualTo(startMs);
+        assertThat(driver.core.state().oldestStartMs()).isEqualTo(startMs);
         driver.advance(1);
         assertThat(driver.markerRequests.peek().end().commit()).isFalse();
         assertThat(driver.timedOut).containsExactly("t");
         driver.acknowledgeMarkers();
-        assertThat(driver.core.oldestStartMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(driver.core.state().oldestStartMs()).isEqualTo(Long.MAX_VALUE);
         assertThat(driver.end("t", producer, true, false).error).isEqualTo(Errors.PRODUCER_FENCED);
     }
 

@@ -10,6 +10,7 @@ import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Joined;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.image.ClusterImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Drives a core with an in-memory log, participants that respond on demand, and a manual clock. */
 final class TransactionDriver {
+    private static final TransactionConfig DEFAULT_CONFIG = new TransactionConfig(900_000, 604_800_000, 3_600_000);
+
     static final int TIMEOUT_MS = 60_000;
 
     /** The result of a request; the fields are null while it is pending. */
@@ -50,7 +53,7 @@ final class TransactionDriver {
     final List<TransactionRecord> log = new ArrayList<>();
     final ArrayDeque<Effects.MarkerRequest> markerRequests = new ArrayDeque<>();
     final List<String> timedOut = new ArrayList<>();
-    final TransactionConfig config = TransactionConfig.DEFAULT;
+    final TransactionConfig config = DEFAULT_CONFIG;
     final List<Effects.MarkerRequest> deferred = new ArrayList<>();
     CoordinatorMemory memory = CoordinatorMemory.unlimited();
     String user = "User:ANONYMOUS";
@@ -64,41 +67,29 @@ final class TransactionDriver {
 
     private final Effects effects = new Effects() {
         @Override
-        public Reply<MarkerRequest> sendMarkers() {
-            return reply(markerRequests::add);
+        public void sendMarkers(MarkerRequest request) {
+            markerRequests.add(request);
         }
 
         @Override
-        public Reply<MarkerRequest> deferred() {
-            return reply(deferred::add);
+        public void onDeferred(MarkerRequest request) {
+            deferred.add(request);
         }
 
         @Override
-        public Reply<String> timedOut() {
-            return reply(timedOut::add);
+        public void onTimedOut(String transactionalId) {
+            timedOut.add(transactionalId);
         }
 
         @Override
-        public Reply<LongFunction<TransactionRequest>> producerId() {
-            return reply(then -> next.add(then.apply(noProducerIds ? -1 : producerIds++)));
+        public void allocateProducerId(LongFunction<TransactionRequest> then) {
+            next.add(then.apply(noProducerIds ? -1 : producerIds++));
         }
     };
 
     TransactionDriver() {
         core = newCore();
         core.onLoaded(image, nowMs);
-    }
-
-    private static <T> Reply<T> reply(java.util.function.Consumer<T> take) {
-        return new Reply<>() {
-            @Override
-            public void send(T response) {
-                take.accept(response);
-            }
-
-            @Override
-            public void fail(Errors error) {}
-        };
     }
 
     private TransactionCore newCore() {

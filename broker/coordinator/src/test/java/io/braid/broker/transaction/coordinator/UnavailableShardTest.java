@@ -153,7 +153,7 @@ class UnavailableShardTest {
     void descriptionListsAvailablePartitionsAndUnavailableShards() {
         ClusterImage image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER, 3);
         List<OpenPartition> available = List.of(new OpenPartition(new Uuid(1, 2), 0));
-        OpenPartitions partitions = new OpenPartitions(
+        ParticipantCalls partitions = new ParticipantCalls(
                 9,
                 () -> image,
                 new LocalParticipants(null, null),
@@ -162,7 +162,7 @@ class UnavailableShardTest {
                         : CompletableFuture.failedFuture(new IOException("unreachable")));
         driver.add("t", driver.init("t").response, HEALTHY, LOST, UNREACHABLE);
 
-        assertThat(partitions.of(driver.state("t")))
+        assertThat(partitions.openPartitions(driver.state("t")))
                 .isCompletedWithValue(List.of(
                         OpenPartition.ofUnavailableShard(LOST),
                         available.get(0),

@@ -1,13 +1,17 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.broker.coordinator.Reply;
+import io.braid.broker.handler.Futures;
+import io.braid.broker.peer.OpenPartitionsRequest;
+import io.braid.broker.peer.OpenPartitionsResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.TransactionEndRequest;
 import io.braid.broker.peer.TransactionEndRequest.Recipient;
 import io.braid.broker.peer.TransactionEndResponse;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import java.time.Duration;
@@ -22,24 +26,13 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Sends a transaction's outcome to its participants, with one request per leader. Thread-safe. */
-final class MarkerSender {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+/** Calls the participants of a transaction, with one request per leader. Thread-safe. */
+record ParticipantCalls(int nodeId, Supplier<ClusterImage> image, LocalParticipants local, PeerCalls peers) {
+    private static final Duration MARKER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
-    private final int nodeId;
-    private final Supplier<ClusterImage> image;
-    private final LocalParticipants local;
-    private final PeerCalls peers;
-
-    MarkerSender(int nodeId, Supplier<ClusterImage> image, LocalParticipants local, PeerCalls peers) {
-        this.nodeId = nodeId;
-        this.image = image;
-        this.local = local;
-        this.peers = peers;
-    }
-
-    /** Sends the outcome and reports the results to {@code responses}, once per broker. */
-    void send(Effects.MarkerRequest request, Consumer<MarkerResults> responses) {
+    /** Sends a transaction's outcome and reports the results to {@code responses}, once per broker. */
+    void sendMarkers(MarkerRequest request, Consumer<MarkerResults> responses) {
         ClusterImage now = image.get();
         List<Participant> leaderless = new ArrayList<>();
         Map<Integer, List<Recipient>> byLeader = new TreeMap<>();
@@ -47,8 +40,7 @@ final class MarkerSender {
             Optional<ShardImage> shard = shardOf(one, now);
             if (shard.isEmpty() && (one.kind() != Participant.Kind.SHARD || now.wasRemoved(one.id()))) {
                 // The participant was deleted with its topic, so there is nothing to complete.
-                responses.accept(new MarkerResults(
-                        request.transactionalId(), request.end().stamp(), List.of(one), List.of()));
+                responses.accept(request.results(List.of(one), List.of()));
             } else if (shard.isEmpty() || shard.get().leader() == ShardImage.NO_LEADER) {
                 // An unknown shard is newer than this broker's image.
                 leaderless.add(one);
@@ -58,8 +50,7 @@ final class MarkerSender {
             }
         }
         if (!leaderless.isEmpty()) {
-            responses.accept(
-                    new MarkerResults(request.transactionalId(), request.end().stamp(), List.of(), leaderless));
+            responses.accept(request.results(List.of(), leaderless));
         }
         byLeader.forEach((leader, targets) -> {
             var unused = send(leader, now.clusterId(), request.end(), targets)
@@ -85,31 +76,67 @@ final class MarkerSender {
                         leader,
                         ReplicationApis.TRANSACTION_END,
                         new TransactionEndRequest(clusterId, end, targets),
-                        TIMEOUT)
+                        MARKER_TIMEOUT)
                 .handle((response, failure) ->
                         failure == null ? ((TransactionEndResponse) response).errors() : List.of());
     }
 
-    private static MarkerResults results(Effects.MarkerRequest request, List<Recipient> targets, List<Errors> errors) {
+    private static MarkerResults results(MarkerRequest request, List<Recipient> targets, List<Errors> errors) {
         List<Participant> ended = new ArrayList<>();
         List<Participant> notYet = new ArrayList<>();
         for (int i = 0; i < targets.size(); i++) {
             boolean over = i < errors.size() && errors.get(i) == Errors.NONE;
             (over ? ended : notYet).add(targets.get(i).participant());
         }
-        return new MarkerResults(request.transactionalId(), request.end().stamp(), ended, notYet);
+        return request.results(ended, notYet);
     }
 
-    /** Returns a reply that runs an action once the decision's records are committed, and does nothing on failure. */
-    static <T> Reply<T> whenCommitted(Consumer<T> action) {
-        return new Reply<>() {
-            @Override
-            public void send(T description) {
-                action.accept(description);
+    /**
+     * Returns the transaction's partitions, with a placeholder for each shard whose leader is missing or unreachable. Fails with
+     * the retriable COORDINATOR_NOT_AVAILABLE only if a broker responds that leadership has moved.
+     */
+    CompletableFuture<List<OpenPartition>> openPartitions(TransactionState state) {
+        ClusterImage now = image.get();
+        Map<Integer, List<Integer>> byLeader = new TreeMap<>();
+        for (int id : state.participants().shards()) {
+            now.shard(id).ifPresent(shard -> byLeader.computeIfAbsent(shard.leader(), any -> new ArrayList<>())
+                    .add(id));
+        }
+        List<CompletableFuture<List<OpenPartition>>> responses = new ArrayList<>();
+        byLeader.forEach(
+                (leader, shards) -> responses.add(queryLeader(leader, now.clusterId(), state.producerId(), shards)));
+        return Futures.concat(responses).handle((found, failure) -> {
+            if (failure != null) {
+                throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
             }
+            return found;
+        });
+    }
 
-            @Override
-            public void fail(Errors error) {}
-        };
+    private CompletableFuture<List<OpenPartition>> queryLeader(
+            int leader, String clusterId, long producerId, List<Integer> shards) {
+        if (leader == nodeId) {
+            return local.open(producerId, shards);
+        }
+        List<OpenPartition> unavailable =
+                shards.stream().map(OpenPartition::ofUnavailableShard).toList();
+        if (leader == ShardImage.NO_LEADER) {
+            return CompletableFuture.completedFuture(unavailable);
+        }
+        return peers.send(
+                        leader,
+                        ReplicationApis.OPEN_PARTITIONS,
+                        new OpenPartitionsRequest(clusterId, producerId, shards),
+                        QUERY_TIMEOUT)
+                .handle((reply, failure) -> {
+                    if (failure != null) {
+                        return unavailable;
+                    }
+                    OpenPartitionsResponse response = (OpenPartitionsResponse) reply;
+                    if (response.error() != Errors.NONE) {
+                        throw response.error().exception();
+                    }
+                    return response.partitions();
+                });
     }
 }
