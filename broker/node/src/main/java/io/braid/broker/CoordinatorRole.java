@@ -7,6 +7,7 @@ import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.GroupService;
 import io.braid.broker.group.OffsetStorage;
 import io.braid.broker.group.api.FindCoordinatorHandler;
@@ -14,9 +15,7 @@ import io.braid.broker.group.api.GroupHandlers;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.group.share.ShareGroupConfig;
-import io.braid.broker.group.share.ShareProtocol;
 import io.braid.broker.group.streams.StreamsGroupConfig;
-import io.braid.broker.group.streams.StreamsProtocol;
 import io.braid.broker.handler.GatewayView;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.ProducerIds;
@@ -48,7 +47,7 @@ final class CoordinatorRole implements Component {
     private final BrokerContext node;
     private final CoordinatorMemory memory;
     private final ProducerIds producerIds;
-    private final StreamsProtocol groupProtocols;
+    private final ConsumerGroupConfig consumerGroups;
     private final QueueStateTopic queueState;
     private final ShardTransactions held;
     private final GroupService groups;
@@ -61,9 +60,7 @@ final class CoordinatorRole implements Component {
         node.heap().track(HeapShares.Kind.COORDINATORS, memory::usedBytes);
         memory.limitTo(() -> node.heap().limit(HeapShares.Kind.COORDINATORS));
         producerIds = new ProducerIds(node.id(), node.metadata());
-        groupProtocols = new StreamsProtocol(
-                new ServerAssignedProtocol(ConsumerGroupConfig.of(node.values(), node.id())),
-                StreamsGroupConfig.of(node.values(), node.id()));
+        consumerGroups = ConsumerGroupConfig.of(node.values(), node.id());
         queueState = new QueueStateTopic(node.metadata(), node.internalPools());
         CommitDurability durability =
                 new CommitDurability(node.metadata()::image, node::minInSyncReplicas, node.runtime()::monotonicMs);
@@ -104,7 +101,10 @@ final class CoordinatorRole implements Component {
                         memory,
                         offsets,
                         node.metrics().groups()),
-                new ShareProtocol(groupProtocols, ShareGroupConfig.of(node.values(), node.id())));
+                new GroupProtocols(List.of(
+                        consumerGroups.protocol(),
+                        StreamsGroupConfig.of(node.values(), node.id()).protocol(),
+                        ShareGroupConfig.of(node.values(), node.id()).protocol())));
     }
 
     private TransactionService createTransactions() {
@@ -157,7 +157,7 @@ final class CoordinatorRole implements Component {
         SessionMetadata metadata = node.metadata();
         Authorizer authorizer = node.authorizer();
         GatewayView gateways = GatewayView.of(node.config());
-        groupHandlers.addTo(table);
+        groupHandlers.addTo(table, new ServerAssignedProtocol(consumerGroups));
         groupHandlers.addSharesTo(table, queueState);
         new TransactionHandlers(transactions.coordinator(), metadata, authorizer).addTo(table);
         table.kafka(
@@ -178,8 +178,8 @@ final class CoordinatorRole implements Component {
     /** Adds the handlers of streams groups, which create topics through the table's CreateTopics handler. */
     void addStreamsTo(HandlerTable.Builder table, QuotaAccounts quotas) {
         MeteredTopicCreation creation = new MeteredTopicCreation(table.responding(ApiKeys.CREATE_TOPICS), quotas);
-        groupHandlers.addStreamsTo(table, groupProtocols, (caller, request) -> creation.create(caller, request)
-                .thenApply(response -> {
+        groupHandlers.addStreamsTo(
+                table, (caller, request) -> creation.create(caller, request).thenApply(response -> {
                     ChangeAudit.write(caller, request, response);
                     return response;
                 }));

@@ -123,7 +123,7 @@ public final class ClassicMember {
         assignment = given;
     }
 
-    static List<Protocol> protocolsOf(JoinGroupRequestProtocolCollection requested) {
+    public static List<Protocol> protocolsOf(JoinGroupRequestProtocolCollection requested) {
         List<Protocol> protocols = new ArrayList<>();
         for (JoinGroupRequestProtocol p : requested) {
             protocols.add(new Protocol(p.name(), p.metadata()));

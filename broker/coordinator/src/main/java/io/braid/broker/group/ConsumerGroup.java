@@ -1,10 +1,8 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Reply;
 import io.braid.protocol.scan.RangeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
@@ -19,34 +17,30 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public non-sealed interface ConsumerGroup extends Group {
     /** Applies one of the group's records. This is the only way to change persistent state. */
-    void apply(ConsumerGroupRecord record);
+    void apply(ConsumerGroupRecord<?> record);
 
     /** Returns whether the last applied record deleted the group, so that the state can discard it. */
     boolean isDeleted();
 
-    void classicJoin(
-            DecisionContext context,
-            JoinGroupRequestData request,
-            RequestInfo from,
-            Reply<JoinGroupResponseData> reply);
+    default JoinGroupResponseData classicJoin(DecisionContext context, JoinGroupRequestData request, RequestInfo from) {
+        return ClassicResponses.joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
+    }
 
-    void classicSync(
-            DecisionContext context,
-            SyncGroupRequestData request,
-            RequestInfo from,
-            Reply<SyncGroupResponseData> reply);
+    default SyncGroupResponseData classicSync(DecisionContext context, SyncGroupRequestData request) {
+        return new SyncGroupResponseData().setErrorCode(Errors.UNKNOWN_MEMBER_ID.code());
+    }
 
-    void classicHeartbeat(
-            DecisionContext context,
-            HeartbeatRequestData request,
-            RequestInfo from,
-            Reply<HeartbeatResponseData> reply);
+    default Errors classicHeartbeat(DecisionContext context, HeartbeatRequestData request) {
+        return Errors.UNKNOWN_MEMBER_ID;
+    }
 
     /**
      * Removes a member of either protocol for a LeaveGroup request, which may come from an administrator. Returns the
      * error code.
      */
-    Errors classicLeave(DecisionContext context, MemberIdentity member, RequestInfo from);
+    default Errors classicLeave(DecisionContext context, MemberIdentity member) {
+        return Errors.UNKNOWN_MEMBER_ID;
+    }
 
     /** Returns whether the member has owned all the partitions since an epoch. Partitions pending revocation count. */
     boolean ownsSince(String memberId, int memberEpoch, Uuid topicId, RangeSet partitions);

@@ -3,6 +3,7 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.coordinator.ReplyingRequest;
 import java.util.Objects;
+import java.util.function.Function;
 
 /**
  * A client request for one group. Used once.
@@ -19,6 +20,16 @@ abstract class GroupCall<Q, R> implements GroupRequest, ReplyingRequest<R> {
         this.groupId = Objects.requireNonNull(groupId);
         this.request = Objects.requireNonNull(request);
         this.reply = Objects.requireNonNull(reply);
+    }
+
+    /** Creates a request whose response is the result of one decision. */
+    static <R> GroupRequest of(String groupId, Function<DecisionContext, R> decision, Reply<R> reply) {
+        return new GroupCall<>(groupId, decision, reply) {
+            @Override
+            public void decide(DecisionContext context) {
+                context.respond(reply, decision.apply(context));
+            }
+        };
     }
 
     @Override

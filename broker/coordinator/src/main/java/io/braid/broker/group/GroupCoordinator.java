@@ -9,7 +9,6 @@ import io.braid.broker.peer.CopyOffsetsRequest;
 import io.braid.broker.peer.CopyOffsetsResponse;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Participant;
-import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMembersRequest;
@@ -28,9 +27,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
@@ -69,29 +65,20 @@ public final class GroupCoordinator {
 
     private static final int MIN_GROUPS_PER_PARTITION = 100;
 
-    private final NodeRuntime runtime;
+    private final GroupService.Node node;
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final CoordinatorTopic offsetsTopic;
-    private final ConsumerProtocol consumerProtocol;
     private final GroupConfig config;
-    private final GroupEvents events;
-    private final TransactionJoins joins;
 
     GroupCoordinator(
-            NodeRuntime runtime,
+            GroupService.Node node,
             CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions,
             CoordinatorTopic offsetsTopic,
-            ConsumerProtocol consumerProtocol,
-            GroupConfig config,
-            GroupEvents events,
-            TransactionJoins joins) {
-        this.runtime = runtime;
+            GroupConfig config) {
+        this.node = node;
         this.partitions = partitions;
         this.offsetsTopic = offsetsTopic;
-        this.consumerProtocol = consumerProtocol;
         this.config = config;
-        this.events = events;
-        this.joins = joins;
     }
 
     // ---- coordinator lookup
@@ -111,27 +98,17 @@ public final class GroupCoordinator {
         return partitions.call(reply -> new SyncGroup(request, from, reply));
     }
 
-    public CompletableFuture<HeartbeatResponseData> heartbeat(HeartbeatRequestData request, RequestInfo from) {
-        return partitions.call(reply -> new Heartbeat(request, from, reply));
+    public CompletableFuture<HeartbeatResponseData> heartbeat(HeartbeatRequestData request) {
+        return partitions.call(reply -> new Heartbeat(request, reply));
     }
 
     public CompletableFuture<LeaveGroupResponseData> leave(LeaveGroupRequestData request, RequestInfo from) {
         return partitions.call(reply -> new LeaveGroup(request, from, reply));
     }
 
-    public CompletableFuture<ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
-            ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
-        return partitions.call(reply -> new ConsumerHeartbeat(request, from, consumerProtocol, reply));
-    }
-
     /** Runs a decision on the thread of a group's partition, and returns its result once its records are committed. */
     public <R> CompletableFuture<R> decide(String groupId, Function<DecisionContext, R> decision) {
-        return partitions.call(reply -> new GroupCall<Function<DecisionContext, R>, R>(groupId, decision, reply) {
-            @Override
-            public void decide(DecisionContext context) {
-                context.respond(reply(), request().apply(context));
-            }
-        });
+        return partitions.call(reply -> GroupCall.of(groupId, decision, reply));
     }
 
     // ---- offsets
@@ -143,6 +120,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetCommitResponseData> commit(
             OffsetCommitRequestData request, RequestInfo from, Predicate<String> mayRead) {
+        NodeRuntime runtime = node.metadata().runtime();
         long startNs = runtime.nowNs();
         CompletableFuture<OffsetCommitResponseData> answer =
                 partitions.call(reply -> new CommitOffsets(request, from, config, mayRead, reply));
@@ -152,7 +130,7 @@ public final class GroupCoordinator {
                 for (var topic : response.topics()) {
                     offsets += topic.partitions().size();
                 }
-                events.committed(offsets, runtime.nowNs() - startNs);
+                node.events().committed(offsets, runtime.nowNs() - startNs);
             }
         });
     }
@@ -194,15 +172,13 @@ public final class GroupCoordinator {
         if (topic.isEmpty()) {
             return CompletableFuture.failedFuture(Errors.NOT_COORDINATOR.exception());
         }
-        long nowMs = runtime.steadyMs();
+        long nowMs = node.metadata().runtime().steadyMs();
         Participant participant = Participant.offsets(CoordinatorTopic.partitionOf(request.groupId(), topic.get()));
         boolean announced = from.version() < IMPLICIT_ADD_VERSION;
-        return joins.join(new Join(
-                        request.transactionalId(),
-                        request.producerId(),
-                        request.producerEpoch(),
-                        participant,
-                        announced))
+        Join join = new Join(
+                request.transactionalId(), request.producerId(), request.producerEpoch(), participant, announced);
+        return node.joins()
+                .join(join)
                 .thenCompose(joined -> joined.error() == Errors.NONE
                         ? partitions.call(reply -> new CommitOffsetsInTransaction(
                                 request, from, config, mayRead, joined.stamp(), nowMs, reply))
@@ -312,10 +288,6 @@ public final class GroupCoordinator {
 
     public CompletableFuture<DescribedGroup> describe(String groupId, short version) {
         return partitions.call(reply -> new DescribeGroup(groupId, version, reply));
-    }
-
-    public CompletableFuture<ConsumerGroupDescribeResponseData.DescribedGroup> describeConsumerGroup(String groupId) {
-        return partitions.call(reply -> new DescribeConsumerGroup(groupId, consumerProtocol, reply));
     }
 
     public CompletableFuture<DeletableGroupResult> delete(String groupId) {

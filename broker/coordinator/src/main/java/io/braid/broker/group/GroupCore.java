@@ -38,13 +38,13 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     private final IntConsumer rebalances;
     private long lastMs;
 
-    public GroupCore(ConsumerProtocol consumerProtocol, GroupConfig config, IdGenerator ids) {
-        this(consumerProtocol, config, ids, CoordinatorMemory.unlimited().open(), OffsetStore.heapOnly(), count -> {});
+    public GroupCore(GroupProtocols protocols, GroupConfig config, IdGenerator ids) {
+        this(protocols, config, ids, CoordinatorMemory.unlimited().open(), OffsetStore.heapOnly(), count -> {});
     }
 
     /** @param rebalances receives the number of rebalances that a step completed, if any, for metrics */
     GroupCore(
-            ConsumerProtocol consumerProtocol,
+            GroupProtocols protocols,
             GroupConfig config,
             IdGenerator ids,
             MemoryAccount memory,
@@ -52,8 +52,8 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
             IntConsumer rebalances) {
         this.rebalances = rebalances;
         this.ids = ids;
-        this.state = new GroupState(consumerProtocol, config, memory, store);
-        this.checkpoints = new GroupCheckpoints(state, new KafkaLayout(consumerProtocol));
+        this.state = new GroupState(protocols, config, memory, store);
+        this.checkpoints = new GroupCheckpoints(state, new KafkaLayout(protocols));
         this.expiry = new OffsetExpiry(config);
     }
 

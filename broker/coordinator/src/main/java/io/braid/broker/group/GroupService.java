@@ -83,14 +83,14 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     /** The partitions of which this broker has a replica, or null until the topic is known. */
     private Set<Integer> hosted;
 
-    public GroupService(Node node, ConsumerProtocol consumerProtocol) {
+    public GroupService(Node node, GroupProtocols protocols) {
         runtime = node.metadata().runtime();
         this.node = node;
         GroupConfig config = config(node.values());
-        RecordCodec codec = new RecordCodec(consumerProtocol, node.metadata()::image);
+        RecordCodec codec = new RecordCodec(protocols, node.metadata()::image);
         MetadataSource metadata = node.metadata();
         BiFunction<MemoryAccount, OffsetStore, GroupCore> cores = (account, store) ->
-                new GroupCore(consumerProtocol, config, runtime::randomUuid, account, store, node.events()::rebalanced);
+                new GroupCore(protocols, config, runtime::randomUuid, account, store, node.events()::rebalanced);
         followers = new FollowerCheckpoints(node, codec, cores, this::leaseFiles);
         partitions = new CoordinatorPartitions<>(
                 TOPIC,
@@ -114,8 +114,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                 node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
                 node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
                 node.pools());
-        coordinator = new GroupCoordinator(
-                runtime, partitions, offsetsTopic, consumerProtocol, config, node.events(), node.joins());
+        coordinator = new GroupCoordinator(node, partitions, offsetsTopic, config);
         Executor readers = node.workers().reading();
         sweeper = new LagSweeper(
                 new LagSweep.Sources(coordinator::readRange, highWatermarks(), metadata::image, readers),

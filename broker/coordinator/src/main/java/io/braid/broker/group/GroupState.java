@@ -27,7 +27,7 @@ import org.apache.kafka.common.Uuid;
  * persistent state. Owned by the core's thread.
  */
 public final class GroupState implements CoordinatorState<GroupRecord> {
-    private final ConsumerProtocol consumerProtocol;
+    private final GroupProtocols protocols;
     private final GroupConfig config;
     private final NavigableMap<String, Group> groups = new TreeMap<>();
     private final NavigableMap<String, GroupOffsets> offsets = new TreeMap<>();
@@ -58,14 +58,14 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
 
     private long offsetCount;
 
-    GroupState(ConsumerProtocol consumerProtocol, GroupConfig config, MemoryAccount memory, OffsetStore store) {
+    GroupState(GroupProtocols protocols, GroupConfig config, MemoryAccount memory, OffsetStore store) {
         this.memory = memory;
         this.store = store;
         this.pending = new PendingOffsets(memory);
         this.starts = new GroupStarts(memory);
         this.addedPartitions = new AddedPartitions(memory);
         this.resumePoints = new ResumePoints(memory);
-        this.consumerProtocol = consumerProtocol;
+        this.protocols = protocols;
         this.config = config;
     }
 
@@ -117,7 +117,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
                 groups.remove(removed.groupId());
                 onChanged(removed.groupId());
             }
-        } else if (record instanceof ConsumerGroupRecord entry) {
+        } else if (record instanceof ConsumerGroupRecord<?> entry) {
             apply(entry);
             onChanged(entry.groupId());
         }
@@ -391,14 +391,14 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         keys().forEach(groupId -> snapshot(groupId, records));
     }
 
-    private void apply(ConsumerGroupRecord record) {
+    private void apply(ConsumerGroupRecord<?> record) {
         String groupId = record.groupId();
         boolean known = groups.get(groupId) instanceof ConsumerGroup present && present.type() == record.groupType();
         if (!known && record.isTombstone()) {
             return;
         }
         if (!known) {
-            groups.put(groupId, consumerProtocol.newGroup(record));
+            groups.put(groupId, protocols.newGroup(record.groupType(), groupId));
         }
         ConsumerGroup group = (ConsumerGroup) groups.get(groupId);
         group.apply(record);

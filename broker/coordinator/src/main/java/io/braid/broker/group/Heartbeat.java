@@ -1,31 +1,25 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Reply;
-import java.util.Optional;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Processes a classic Heartbeat: renews the session and notifies the member of a rebalance. */
 final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseData> {
-    private final RequestInfo from;
-
-    Heartbeat(HeartbeatRequestData request, RequestInfo from, Reply<HeartbeatResponseData> reply) {
+    Heartbeat(HeartbeatRequestData request, Reply<HeartbeatResponseData> reply) {
         super(request.groupId(), request, reply);
-        this.from = from;
     }
 
     @Override
     public void decide(DecisionContext context) {
-        Optional<Group> known = context.group(groupId());
-        if (known.isPresent() && known.get() instanceof ConsumerGroup other) {
-            other.classicHeartbeat(context, request(), from, reply());
-            return;
-        }
+        Group known = context.group(groupId()).orElse(null);
         Errors error = Errors.UNKNOWN_MEMBER_ID;
-        if (groupId().isEmpty()) {
+        if (known instanceof ConsumerGroup other) {
+            error = other.classicHeartbeat(context, request());
+        } else if (groupId().isEmpty()) {
             error = Errors.INVALID_GROUP_ID;
-        } else if (known.isPresent() && known.get() instanceof ClassicGroup group) {
+        } else if (known instanceof ClassicGroup group) {
             error = beat(context, group);
         }
         context.respond(reply(), new HeartbeatResponseData().setErrorCode(error.code()));

@@ -44,7 +44,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         } else if (known.isPresent()
                 && known.get() instanceof ConsumerGroup other
                 && (!other.isEmpty() || other.usesQueues())) {
-            other.classicJoin(context, request(), from, reply());
+            context.respond(reply(), other.classicJoin(context, request(), from));
         } else {
             known.filter(ConsumerGroup.class::isInstance).ifPresent(group -> group.remove(context));
             ClassicGroup group = context.state().classicFor(groupId());

@@ -70,10 +70,10 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
     private static final int TOPIC_ID = 0;
     private static final int EXPIRE_MS = 1;
 
-    private final ConsumerProtocol consumerProtocol;
+    private final GroupProtocols protocols;
 
-    KafkaLayout(ConsumerProtocol consumerProtocol) {
-        this.consumerProtocol = consumerProtocol;
+    KafkaLayout(GroupProtocols protocols) {
+        this.protocols = protocols;
     }
 
     // ---- writing
@@ -97,7 +97,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
             out.writeInt16(GROUP_STARTED);
             out.writeString(started.groupId());
             out.writeString(started.scope());
-        } else if (record instanceof ConsumerGroupRecord of) {
+        } else if (record instanceof ConsumerGroupRecord<?> of) {
             out.writeInt16((short) (OWN_TYPES + of.type()));
             out.writeString(of.groupId());
             of.writeKey(out);
@@ -129,7 +129,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         } else if (record instanceof ClassicGroupChanged changed) {
             out.writeInt16(VALUE_VERSION);
             writeGroup(out, changed);
-        } else if (record instanceof ConsumerGroupRecord of && !of.isTombstone()) {
+        } else if (record instanceof ConsumerGroupRecord<?> of && !of.isTombstone()) {
             out.writeByte(OWN_VALUE_VERSION);
             of.writeValue(out);
         } else {
@@ -233,7 +233,7 @@ final class KafkaLayout implements RecordLayout<GroupRecord> {
         if (value != null) {
             expectVersion(type, value.readByte(), OWN_VALUE_VERSION);
         }
-        return consumerProtocol.read((byte) (type - OWN_TYPES), key.readString(), key, value);
+        return protocols.read((byte) (type - OWN_TYPES), key.readString(), key, value);
     }
 
     private static GroupRecord readOffset(ByteReader key, ByteReader value) {

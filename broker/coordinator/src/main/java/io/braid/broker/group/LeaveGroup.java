@@ -57,7 +57,7 @@ final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupRespon
             return Errors.UNKNOWN_MEMBER_ID;
         }
         if (known.get() instanceof ConsumerGroup other) {
-            return other.classicLeave(context, member, from);
+            return other.classicLeave(context, member);
         }
         ClassicGroup group = (ClassicGroup) known.get();
         String instanceId = Objects.requireNonNullElse(member.groupInstanceId(), "");

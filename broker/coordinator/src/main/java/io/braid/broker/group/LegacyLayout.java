@@ -45,12 +45,12 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
     private static final byte OFFSET = 0;
     private static final byte CLASSIC_GROUP = 1;
 
-    private final ConsumerProtocol consumerProtocol;
+    private final GroupProtocols protocols;
     private final Supplier<ClusterImage> image;
 
     /** @param image resolves topic names, because this layout stores only topic ids */
-    LegacyLayout(ConsumerProtocol consumerProtocol, Supplier<ClusterImage> image) {
-        this.consumerProtocol = consumerProtocol;
+    LegacyLayout(GroupProtocols protocols, Supplier<ClusterImage> image) {
+        this.protocols = protocols;
         this.image = image;
     }
 
@@ -83,7 +83,7 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
             offsetKey(out, committed.groupId(), committed.topicId(), committed.partition());
         } else if (record instanceof OffsetRemoved removed) {
             offsetKey(out, removed.groupId(), removed.topicId(), removed.partition());
-        } else if (record instanceof ConsumerGroupRecord of) {
+        } else if (record instanceof ConsumerGroupRecord<?> of) {
             out.writeByte(of.type());
             out.writeString(of.groupId());
             of.writeKey(out);
@@ -102,7 +102,7 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
             writeOffset(out, committed.offset());
         } else if (record instanceof ClassicGroupChanged changed) {
             writeGroup(out, changed);
-        } else if (record instanceof ConsumerGroupRecord of && !of.isTombstone()) {
+        } else if (record instanceof ConsumerGroupRecord<?> of && !of.isTombstone()) {
             of.writeValue(out);
         } else {
             return null;
@@ -172,7 +172,7 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
 
     private GroupRecord read(byte type, String groupId, ByteReader key, ByteReader value) {
         if (type >= ConsumerGroupRecord.FIRST_TYPE) {
-            return consumerProtocol.read(type, groupId, key, value);
+            return protocols.read(type, groupId, key, value);
         }
         if (type == OFFSET) {
             Uuid topicId = key.readUuid();

@@ -15,9 +15,9 @@ final class RecordCodec implements RecordFormat<GroupRecord> {
     private final RecordLayout<GroupRecord> kafka;
     private final Supplier<ClusterImage> image;
 
-    RecordCodec(ConsumerProtocol consumerProtocol, Supplier<ClusterImage> image) {
-        this.first = new LegacyLayout(consumerProtocol, image);
-        this.kafka = new KafkaLayout(consumerProtocol);
+    RecordCodec(GroupProtocols protocols, Supplier<ClusterImage> image) {
+        this.first = new LegacyLayout(protocols, image);
+        this.kafka = new KafkaLayout(protocols);
         this.image = image;
     }
 

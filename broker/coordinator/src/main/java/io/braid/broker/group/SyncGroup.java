@@ -36,7 +36,7 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
         } else if (known.isEmpty()) {
             fail(context, Errors.UNKNOWN_MEMBER_ID);
         } else if (known.get() instanceof ConsumerGroup other) {
-            other.classicSync(context, request(), from, reply());
+            context.respond(reply(), other.classicSync(context, request()));
         } else if (known.get() instanceof ClassicGroup group) {
             sync(context, group);
         }

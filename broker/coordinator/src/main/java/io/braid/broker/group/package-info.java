@@ -9,7 +9,7 @@
  * shard.
  *
  * <p>{@link io.braid.broker.group.ClassicGroup} implements the classic protocol. The consumer protocol (KIP-848) is in
- * {@code group.consumer}, behind {@link io.braid.broker.group.ConsumerProtocol}.
+ * {@code group.consumer}, behind {@link io.braid.broker.group.GroupProtocols}.
  *
  * <p>A group's offsets for a wide topic are {@code StoredOffsets}, whose values an {@code OffsetStore} keeps in runs.
  * The core never reads or writes a run itself; it returns computations that do.

@@ -7,8 +7,6 @@ import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Workers;
 import io.braid.broker.group.CoreDriver.Sent;
-import io.braid.broker.group.consumer.ConsumerGroupConfig;
-import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
 import java.nio.ByteBuffer;
@@ -366,15 +364,19 @@ class CoordinatorPartitionTest {
     }
 
     private CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> shard(CoreDriver in) {
-        ServerAssignedProtocol protocol = new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT);
         return new CoordinatorPartition<>(
                 "__consumer_offsets",
                 0,
                 log,
                 memory,
                 account -> new GroupCore(
-                        protocol, in.config, Uuid::randomUuid, account, OffsetStore.heapOnly(), count -> {}),
-                new RecordCodec(protocol, in::image),
+                        CoreDriver.PROTOCOLS,
+                        in.config,
+                        Uuid::randomUuid,
+                        account,
+                        OffsetStore.heapOnly(),
+                        count -> {}),
+                new RecordCodec(CoreDriver.PROTOCOLS, in::image),
                 in::image,
                 Workers.of(Runnable::run),
                 GroupEvents.NONE);

@@ -25,6 +25,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
@@ -49,6 +51,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class CoreDriver {
     static final int SESSION_MS = 10_000;
     static final int REBALANCE_MS = 60_000;
+    static final GroupProtocols PROTOCOLS = new GroupProtocols(List.of(ConsumerGroupConfig.DEFAULT.protocol()));
 
     /** The result of a request; the fields are null while it is pending. */
     static final class Sent<R> implements Reply<R> {
@@ -74,7 +77,7 @@ final class CoreDriver {
 
     final LocalController controller;
     final RecordCodec codec;
-    final ServerAssignedProtocol consumerProtocol = new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT);
+    private final ServerAssignedProtocol consumerProtocol = new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT);
     final List<GroupRecord> log = new ArrayList<>();
     GroupConfig config;
     /** Creates the node's memory for each restart. */
@@ -95,7 +98,7 @@ final class CoreDriver {
         controller = new LocalController();
         controller.apply(new Command.CreateCluster("local", metadataVersion));
         controller.addBroker(1, "PLAINTEXT", "broker-1", 9092);
-        this.codec = new RecordCodec(consumerProtocol, this::image);
+        this.codec = new RecordCodec(PROTOCOLS, this::image);
         memory = memories.get();
         core = newCore(memory);
         core.onLoaded(image(), nowMs);
@@ -172,7 +175,7 @@ final class CoreDriver {
 
     GroupCore newCore(CoordinatorMemory in) {
         return new GroupCore(
-                consumerProtocol, config, () -> new Uuid(0, ++ids), in.open(), OffsetStore.heapOnly(), count -> {});
+                PROTOCOLS, config, () -> new Uuid(0, ++ids), in.open(), OffsetStore.heapOnly(), count -> {});
     }
 
     // ---- requests
@@ -242,7 +245,7 @@ final class CoreDriver {
                 .setGenerationId(generation)
                 .setMemberId(memberId);
         return Errors.forCode(submit((Reply<org.apache.kafka.common.message.HeartbeatResponseData> reply) ->
-                        new Heartbeat(request, from(4), reply))
+                        new Heartbeat(request, reply))
                 .response
                 .errorCode());
     }
@@ -251,6 +254,13 @@ final class CoreDriver {
         LeaveGroupRequestData request =
                 new LeaveGroupRequestData().setGroupId(group).setMembers(List.of(members));
         return submit((Reply<LeaveGroupResponseData> reply) -> new LeaveGroup(request, from(5), reply)).response;
+    }
+
+    GroupRequest consumerHeartbeat(
+            ConsumerGroupHeartbeatRequestData request,
+            RequestInfo from,
+            Reply<ConsumerGroupHeartbeatResponseData> reply) {
+        return GroupCall.of(request.groupId(), context -> consumerProtocol.heartbeat(context, request, from), reply);
     }
 
     Errors commit(String group, String memberId, int generation, String topic, int partition, long offset) {

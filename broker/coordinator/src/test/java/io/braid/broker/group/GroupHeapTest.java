@@ -123,8 +123,8 @@ class GroupHeapTest {
                         .setSubscribedTopicNames(epochs[i] == 0 ? List.of("t") : null)
                         .setTopicPartitions(of(topic, owned.get(i)));
                 ConsumerGroupHeartbeatResponseData response = driver.submit(
-                                (Reply<ConsumerGroupHeartbeatResponseData> reply) -> new ConsumerHeartbeat(
-                                        request, CoreDriver.from(1), driver.consumerProtocol, reply))
+                                (Reply<ConsumerGroupHeartbeatResponseData> reply) ->
+                                        driver.consumerHeartbeat(request, CoreDriver.from(1), reply))
                         .response;
                 assertThat(response.errorCode()).isEqualTo(Errors.NONE.code());
                 epochs[i] = response.memberEpoch();

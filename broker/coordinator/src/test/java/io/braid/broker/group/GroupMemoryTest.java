@@ -404,7 +404,7 @@ class GroupMemoryTest {
 
     private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
         Sent<ConsumerGroupHeartbeatResponseData> sent =
-                driver.submit(reply -> new ConsumerHeartbeat(request, from(1), driver.consumerProtocol, reply));
+                driver.submit(reply -> driver.consumerHeartbeat(request, from(1), reply));
         return sent.response;
     }
 }

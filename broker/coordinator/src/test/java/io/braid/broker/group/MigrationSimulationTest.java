@@ -237,8 +237,7 @@ class MigrationSimulationTest {
                         .setGroupId(GroupHarness.GROUP)
                         .setMemberId(id)
                         .setGenerationId(epoch);
-                HeartbeatResponseData beat =
-                        h.call((context, reply) -> new Heartbeat(request, from(4), reply).decide(context));
+                HeartbeatResponseData beat = h.call((context, reply) -> new Heartbeat(request, reply).decide(context));
                 onError(Errors.forCode(beat.errorCode()));
             }
         }

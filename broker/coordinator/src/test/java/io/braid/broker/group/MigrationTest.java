@@ -368,8 +368,7 @@ class MigrationTest {
                     .setMemberId(id)
                     .setGroupInstanceId(instance)
                     .setGenerationId(generation);
-            HeartbeatResponseData beat =
-                    h.call((context, reply) -> new Heartbeat(request, from((short) 4), reply).decide(context));
+            HeartbeatResponseData beat = h.call((context, reply) -> new Heartbeat(request, reply).decide(context));
             return Errors.forCode(beat.errorCode());
         }
 

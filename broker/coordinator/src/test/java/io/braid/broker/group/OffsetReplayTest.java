@@ -2,8 +2,6 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.group.consumer.ConsumerGroupConfig;
-import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class OffsetReplayTest {
     private static final Uuid TOPIC = new Uuid(1, 2);
 
-    private final KafkaLayout layout = new KafkaLayout(new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT));
+    private final KafkaLayout layout = new KafkaLayout(CoreDriver.PROTOCOLS);
     private final OffsetReplay replay = new OffsetReplay(TOPIC::equals, 10_000);
 
     @Test

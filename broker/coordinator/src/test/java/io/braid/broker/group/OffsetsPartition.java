@@ -67,7 +67,7 @@ final class OffsetsPartition implements CoordinatorEvents {
         OffsetFiles lease =
                 leases.computeIfAbsent(own, any -> new OffsetFileLease.Slot()).acquire(own);
         return new GroupCore(
-                world.consumerProtocol,
+                CoreDriver.PROTOCOLS,
                 world.config,
                 () -> new Uuid(1, 1),
                 account,

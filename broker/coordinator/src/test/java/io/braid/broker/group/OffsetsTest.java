@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.CoreDriver.Sent;
+import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.controller.Command;
 import io.braid.image.TopicImage;
 import java.nio.charset.StandardCharsets;
@@ -98,7 +99,7 @@ class OffsetsTest {
 
     private ConsumerGroupDescribeResponseData.DescribedGroup describeAsConsumerGroup(String group) {
         return driver.submit((Reply<ConsumerGroupDescribeResponseData.DescribedGroup> reply) ->
-                        new DescribeConsumerGroup(group, driver.consumerProtocol, reply))
+                        GroupCall.of(group, context -> ServerAssignedProtocol.describe(context, group), reply))
                 .response;
     }
 

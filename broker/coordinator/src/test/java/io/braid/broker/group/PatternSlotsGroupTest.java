@@ -130,7 +130,7 @@ class PatternSlotsGroupTest {
 
     private ConsumerGroupHeartbeatResponseData send(ConsumerGroupHeartbeatRequestData request) {
         return driver.<ConsumerGroupHeartbeatResponseData>submit(
-                        reply -> new ConsumerHeartbeat(request, CoreDriver.from(1), driver.consumerProtocol, reply))
+                        reply -> driver.consumerHeartbeat(request, CoreDriver.from(1), reply))
                 .response;
     }
 }

@@ -4,17 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.coordinator.RecordLayout;
-import io.braid.broker.group.consumer.ConsumerGroupConfig;
-import io.braid.broker.group.consumer.ServerAssignedProtocol;
+import io.braid.broker.group.consumer.RecordTypes;
 import io.braid.controller.Command;
 import io.braid.controller.MetadataVersion;
-import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.message.UnknownFormatException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.types.ArrayOf;
 import org.apache.kafka.common.protocol.types.Field;
@@ -35,8 +34,7 @@ class RecordCodecTest {
 
     private final CoreDriver world = new CoreDriver(GroupConfig.DEFAULT, MetadataVersion.SHARD_MOVES);
     private final Uuid topic = world.createTopic("t", 400);
-    private final RecordCodec codec =
-            new RecordCodec(new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT), world::image);
+    private final RecordCodec codec = new RecordCodec(CoreDriver.PROTOCOLS, world::image);
 
     private void upgrade() {
         var unused = world.controller.apply(new Command.RaiseMetadataVersion(MetadataVersion.KAFKA_GROUP_RECORDS));
@@ -176,29 +174,11 @@ class RecordCodecTest {
     @Test
     void otherRecordTypesUseKeysThatKafkaDoesNotUse() {
         upgrade();
-        for (int type = ConsumerGroupRecord.FIRST_TYPE; type < ConsumerGroupRecord.FIRST_TYPE + 6; type++) {
-            byte[] key = codec.layout().key(new Own((byte) type));
+        for (RecordType<?> type : RecordTypes.sharedAnd(RecordTypes.REGEX)) {
+            byte[] key = codec.layout().key(new ConsumerGroupRecord<>(GroupType.CONSUMER, "g", type, "", null));
             assertThat(ByteBuffer.wrap(key).getShort()).isGreaterThanOrEqualTo((short) 256);
             assertThat(RecordCodec.isOutdated(key)).isFalse();
         }
-    }
-
-    private record Own(byte type) implements ConsumerGroupRecord {
-        @Override
-        public String groupId() {
-            return "g";
-        }
-
-        @Override
-        public boolean isTombstone() {
-            return false;
-        }
-
-        @Override
-        public void writeKey(ByteWriter out) {}
-
-        @Override
-        public void writeValue(ByteWriter out) {}
     }
 
     // ---- layout detection

@@ -230,7 +230,7 @@ class ResumePointsTest {
     private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
         AssignmentRanges.announce(request);
         var response = driver.<ConsumerGroupHeartbeatResponseData>submit(
-                        reply -> new ConsumerHeartbeat(request, CoreDriver.from(1), driver.consumerProtocol, reply))
+                        reply -> driver.consumerHeartbeat(request, CoreDriver.from(1), reply))
                 .response;
         assertThat(response.errorCode()).isZero();
         assertThat(response.assignment()).isNull();

@@ -57,7 +57,8 @@ public class HeartbeatBenchmark {
                 List.of(NewTopic.of(new Uuid(1, 2), "t", 100_000, 1, Map.of())), PoolPolicy.DEFAULT, false));
         image = controller.image();
         nowMs = 1_000_000;
-        core = new GroupCore(protocol, config, () -> new Uuid(42, ++ids));
+        core = new GroupCore(
+                new GroupProtocols(List.of(protocol.config().protocol())), config, () -> new Uuid(42, ++ids));
         core.onLoaded(image, nowMs);
         joinConsumerGroup();
         joinClassicGroup();
@@ -128,7 +129,7 @@ public class HeartbeatBenchmark {
     @Benchmark
     public HeartbeatResponseData classicGroup() {
         CapturingReply<HeartbeatResponseData> reply = new CapturingReply<>();
-        decide(new Heartbeat(classicBeat, from, reply));
+        decide(new Heartbeat(classicBeat, reply));
         return reply.lastResponse;
     }
 
@@ -139,17 +140,7 @@ public class HeartbeatBenchmark {
 
     private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {
         CapturingReply<ConsumerGroupHeartbeatResponseData> reply = new CapturingReply<>();
-        decide(new GroupRequest() {
-            @Override
-            public String groupId() {
-                return GROUP;
-            }
-
-            @Override
-            public void decide(DecisionContext turn) {
-                protocol.heartbeat(turn, request, from, reply);
-            }
-        });
+        decide(GroupCall.of(GROUP, context -> protocol.heartbeat(context, request, from), reply));
         require(reply.lastResponse.errorCode());
         return reply.lastResponse;
     }

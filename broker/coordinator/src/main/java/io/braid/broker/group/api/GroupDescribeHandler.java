@@ -3,6 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.group.share.ShareGroups;
 import io.braid.broker.group.streams.StreamsProtocol;
 import io.braid.broker.handler.ChargingHandler;
@@ -107,7 +108,7 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                 ConsumerGroupDescribeRequestData::groupIds,
                 ConsumerGroupDescribeRequestData::includeAuthorizedOperations,
                 new GroupType<ConsumerGroupDescribeResponseData.DescribedGroup>(
-                        (id, version) -> groups.describeConsumerGroup(id),
+                        (id, version) -> groups.decide(id, context -> ServerAssignedProtocol.describe(context, id)),
                         group -> group.members().stream()
                                 .flatMap(member -> Stream.of(member.assignment(), member.targetAssignment()))
                                 .flatMap(assignment -> assignment.topicPartitions().stream())
@@ -146,13 +147,13 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
 
     /** Handles StreamsGroupDescribe (KIP-1071). */
     static ChargingHandler<StreamsGroupDescribeRequestData, StreamsGroupDescribeResponseData> streams(
-            GroupCoordinator groups, StreamsProtocol protocol, Authorizer authorizer) {
+            GroupCoordinator groups, Authorizer authorizer) {
         return new GroupDescribeHandler<>(
                 authorizer,
                 StreamsGroupDescribeRequestData::groupIds,
                 StreamsGroupDescribeRequestData::includeAuthorizedOperations,
                 new GroupType<StreamsGroupDescribeResponseData.DescribedGroup>(
-                        (id, version) -> groups.decide(id, context -> protocol.describeStreams(context, id)),
+                        (id, version) -> groups.decide(id, context -> StreamsProtocol.describe(context, id)),
                         GroupDescribeHandler::topologyTopics,
                         (version, id, error) -> new StreamsGroupDescribeResponseData.DescribedGroup()
                                 .setGroupId(id)

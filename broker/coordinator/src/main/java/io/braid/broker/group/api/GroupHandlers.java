@@ -3,7 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupService;
-import io.braid.broker.group.streams.StreamsProtocol;
+import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.handler.HandlerTable;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.share.QueueStateTopic;
@@ -14,14 +14,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Registers the handlers of all group APIs except FindCoordinator, which also serves transactions. */
 public record GroupHandlers(GroupService groups, MetadataSource metadata, Authorizer authorizer, Executor background) {
-    public void addTo(HandlerTable.Builder table) {
+    public void addTo(HandlerTable.Builder table, ServerAssignedProtocol consumers) {
         GroupCoordinator coordinator = groups.coordinator();
         SingleGroupHandlers single = new SingleGroupHandlers(coordinator, authorizer);
         table.kafka(ApiKeys.JOIN_GROUP, single.join())
                 .kafka(ApiKeys.SYNC_GROUP, new SyncGroupHandler(coordinator, authorizer))
                 .kafka(ApiKeys.HEARTBEAT, single.heartbeat())
                 .kafka(ApiKeys.LEAVE_GROUP, single.leave())
-                .kafka(ApiKeys.CONSUMER_GROUP_HEARTBEAT, single.consumerHeartbeat())
+                .kafka(ApiKeys.CONSUMER_GROUP_HEARTBEAT, single.consumerHeartbeat(consumers))
                 .kafka(ApiKeys.OFFSET_COMMIT, single.commit())
                 .kafka(ApiKeys.OFFSET_FETCH, new OffsetFetchHandler(coordinator, authorizer))
                 .kafka(ApiKeys.TXN_OFFSET_COMMIT, new TxnOffsetCommitHandler(coordinator, authorizer))
@@ -49,13 +49,12 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
     }
 
     /** Registers the APIs of streams groups. */
-    public void addStreamsTo(
-            HandlerTable.Builder table, StreamsProtocol protocol, StreamsGroupHeartbeatHandler.TopicCreation topics) {
+    public void addStreamsTo(HandlerTable.Builder table, StreamsGroupHeartbeatHandler.TopicCreation topics) {
         GroupCoordinator coordinator = groups.coordinator();
         table.kafka(
                         ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                        new StreamsGroupHeartbeatHandler(coordinator, protocol, authorizer, topics, background))
-                .kafka(ApiKeys.STREAMS_GROUP_DESCRIBE, GroupDescribeHandler.streams(coordinator, protocol, authorizer))
+                        new StreamsGroupHeartbeatHandler(coordinator, authorizer, topics, background))
+                .kafka(ApiKeys.STREAMS_GROUP_DESCRIBE, GroupDescribeHandler.streams(coordinator, authorizer))
                 .kafka(
                         ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
                         new SingleGroupHandlers(coordinator, authorizer).topologyDescription());

@@ -4,6 +4,8 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.ClassicResponses;
 import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +61,7 @@ public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer
         return requiring(
                 AclOperation.READ,
                 HeartbeatRequestData::groupId,
-                (caller, version, request) -> groups.heartbeat(request, GroupAccess.info(caller, version)),
+                (caller, version, request) -> groups.heartbeat(request),
                 (version, request, error) -> new HeartbeatResponseData()
                         .setErrorCode((error == Errors.COORDINATOR_LOAD_IN_PROGRESS ? Errors.NONE : error).code()));
     }
@@ -90,13 +92,18 @@ public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer
     }
 
     /** Handles ConsumerGroupHeartbeat (KIP-848). */
-    RespondingHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> consumerHeartbeat() {
+    RespondingHandler<ConsumerGroupHeartbeatRequestData, ConsumerGroupHeartbeatResponseData> consumerHeartbeat(
+            ServerAssignedProtocol protocol) {
         return requiring(
                 AclOperation.READ,
                 ConsumerGroupHeartbeatRequestData::groupId,
-                (caller, version, request) -> mayDescribe(caller, request.subscribedTopicNames())
-                        ? groups.consumerHeartbeat(request, GroupAccess.member(authorizer, caller, version))
-                        : CompletableFuture.completedFuture(heartbeatFailed(Errors.TOPIC_AUTHORIZATION_FAILED)),
+                (caller, version, request) -> {
+                    if (!mayDescribe(caller, request.subscribedTopicNames())) {
+                        return CompletableFuture.completedFuture(heartbeatFailed(Errors.TOPIC_AUTHORIZATION_FAILED));
+                    }
+                    RequestInfo from = GroupAccess.member(authorizer, caller, version);
+                    return groups.decide(request.groupId(), context -> protocol.heartbeat(context, request, from));
+                },
                 (version, request, error) -> heartbeatFailed(error));
     }
 

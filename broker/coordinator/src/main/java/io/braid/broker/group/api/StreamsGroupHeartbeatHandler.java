@@ -37,19 +37,13 @@ public final class StreamsGroupHeartbeatHandler
     }
 
     private final GroupCoordinator groups;
-    private final StreamsProtocol protocol;
     private final Authorizer authorizer;
     private final TopicCreation topics;
     private final Executor background;
 
     StreamsGroupHeartbeatHandler(
-            GroupCoordinator groups,
-            StreamsProtocol protocol,
-            Authorizer authorizer,
-            TopicCreation topics,
-            Executor background) {
+            GroupCoordinator groups, Authorizer authorizer, TopicCreation topics, Executor background) {
         this.groups = groups;
-        this.protocol = protocol;
         this.authorizer = authorizer;
         this.topics = topics;
         this.background = background;
@@ -72,7 +66,7 @@ public final class StreamsGroupHeartbeatHandler
             return CompletableFuture.completedFuture(failure(version, request, Errors.TOPIC_AUTHORIZATION_FAILED));
         }
         RequestInfo from = GroupAccess.info(caller, version);
-        return groups.decide(request.groupId(), context -> protocol.streamsHeartbeat(context, checked, from))
+        return groups.decide(request.groupId(), context -> StreamsProtocol.heartbeat(context, checked, from))
                 .thenApply(result -> {
                     if (!result.topicsToCreate().isEmpty()) {
                         create(caller, request.groupId(), result.topicsToCreate());
@@ -125,7 +119,7 @@ public final class StreamsGroupHeartbeatHandler
 
     private void onNotCreated(String groupId, String reason) {
         var unused = groups.decide(groupId, context -> {
-            protocol.onTopicsNotCreated(context, groupId, reason);
+            StreamsProtocol.onTopicsNotCreated(context, groupId, reason);
             return Errors.NONE;
         });
     }

@@ -1,42 +1,31 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.coordinator.Reply;
+import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ConsumerGroup;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
+import io.braid.broker.group.Group;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.MemberAssignment;
-import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.RecordType;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
-import io.braid.broker.group.consumer.ConsumerRecord.Removed;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
-import io.braid.broker.group.consumer.ConsumerRecord.Targeted;
-import io.braid.broker.group.consumer.ConsumerRecord.TargetsComplete;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.scan.RangeSet;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.message.JoinGroupRequestData;
-import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.SyncGroupRequestData;
-import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -67,9 +56,7 @@ public abstract class AssignedGroup implements ConsumerGroup {
         /** The image version from which topics and settings were last read. */
         long imageVersion = -1;
 
-        int sessionTimeoutMs;
-        int heartbeatIntervalMs;
-        int assignmentIntervalMs;
+        GroupSettings settings = new GroupSettings(0, 0, 0);
 
         /** The time of the last non-empty assignment, or 0 if unknown. */
         long assignedMs;
@@ -119,6 +106,19 @@ public abstract class AssignedGroup implements ConsumerGroup {
         this.footprint = new GroupFootprint(groupId, subscriptions);
     }
 
+    /** Creates a group without members, in place of any group with its id. That group's offsets remain. */
+    public static AssignedGroup create(DecisionContext context, GroupType type, String groupId, int epoch) {
+        Group before = context.group(groupId).orElse(null);
+        if (before instanceof ClassicGroup classic) {
+            classic.removeForUpgrade(context);
+        } else if (before != null) {
+            before.remove(context);
+        }
+        GroupEpoch first = new GroupEpoch(epoch, 0, context.nowMs());
+        context.write(new ConsumerGroupRecord<>(type, groupId, RecordTypes.EPOCH, "", first));
+        return (AssignedGroup) context.group(groupId).orElseThrow();
+    }
+
     // ---- the parts that depend on the group type
 
     protected abstract Rebalancer updater(DecisionContext context);
@@ -131,17 +131,18 @@ public abstract class AssignedGroup implements ConsumerGroup {
     /** Captures the input of the target assignment for the group epoch. */
     protected abstract AssignmentRun newRun(ClusterImage image);
 
-    /** Returns the record that represents a change to the shared state in this group's log. */
-    protected abstract ConsumerGroupRecord stored(ConsumerRecord record);
-
     /** Returns a function from an image to the topic partitions that an assignment covers. It may run on any thread. */
-    protected abstract Function<ClusterImage, PartitionSet> partitionsOf(PartitionSet assigned);
+    protected Function<ClusterImage, PartitionSet> partitionsOf(PartitionSet assigned) {
+        return image -> assigned;
+    }
 
     /** Returns the id under which assignments list the partitions of a topic. */
-    protected abstract Uuid assignmentKey(TopicImage topic);
+    protected Uuid assignmentKey(TopicImage topic) {
+        return topic.id();
+    }
 
     /** Notifies the subclass of a changed member; null represents an absent member. */
-    protected abstract void onMemberChanged(Member before, Member now);
+    protected void onMemberChanged(Member before, Member now) {}
 
     // ---- state
 
@@ -157,6 +158,11 @@ public abstract class AssignedGroup implements ConsumerGroup {
     @Override
     public String groupId() {
         return groupId;
+    }
+
+    @Override
+    public String protocolType() {
+        return type().toString().toLowerCase(Locale.ROOT);
     }
 
     @Override
@@ -309,52 +315,44 @@ public abstract class AssignedGroup implements ConsumerGroup {
     // ---- records
 
     @Override
-    public void apply(ConsumerGroupRecord record) {
-        if (record instanceof EpochChanged changed) {
-            epoch = changed.epoch();
-            metadataHash = changed.metadataHash();
-            changedMs = changed.changedMs();
-            epochInLog = true;
-        } else if (record instanceof Subscribed subscribed) {
-            Member before = members.get(subscribed.subject());
-            put(
-                    before,
-                    before == null
-                            ? Member.joining(subscribed.subject(), subscribed.subscription())
-                            : before.with(subscribed.subscription()));
-        } else if (record instanceof Reconciled reconciled) {
-            Member before = members.get(reconciled.subject());
-            Member now = reconciled.toMember(before == null ? MemberSubscription.NONE : before.subscription());
-            put(before, now);
-            ownershipEpochs.get(now.memberId()).restore(now, reconciled.history());
-        } else if (record instanceof Targeted targeted) {
-            footprint.onTarget(targets.put(targeted.subject(), targeted.target()), targeted.target());
-        } else if (record instanceof TargetsComplete complete) {
-            assignmentEpoch = complete.epoch();
+    public void apply(ConsumerGroupRecord<?> record) {
+        record.ifOf(RecordTypes.EPOCH, (none, changed) -> applyEpoch(changed));
+        record.ifOf(RecordTypes.SUBSCRIPTION, this::applySubscription);
+        record.ifOf(RecordTypes.ASSIGNMENT, this::applyAssignment);
+        record.ifOf(
+                RecordTypes.TARGET,
+                (memberId, target) -> footprint.onTarget(
+                        target == null ? targets.remove(memberId) : targets.put(memberId, target), target));
+        record.ifOf(
+                RecordTypes.TARGETS_COMPLETE,
+                (none, completed) -> assignmentEpoch = Objects.requireNonNullElse(completed, FIRST_EPOCH));
+    }
 
-        } else if (record instanceof Removed removed) {
-            apply(removed);
+    private void applyEpoch(GroupEpoch changed) {
+        epochInLog = changed != null;
+        epoch = epochInLog ? changed.epoch() : FIRST_EPOCH;
+        metadataHash = epochInLog ? changed.metadataHash() : 0;
+        changedMs = epochInLog ? changed.changedMs() : changedMs;
+    }
+
+    private void applySubscription(String memberId, MemberSubscription subscription) {
+        Member before = members.get(memberId);
+        if (subscription == null) {
+            put(before, null);
+        } else {
+            put(before, before == null ? Member.joining(memberId, subscription) : before.with(subscription));
         }
     }
 
-    private void apply(Removed removed) {
-        String subject = removed.subject();
-        switch (removed.type()) {
-            case ConsumerRecord.EPOCH -> {
-                epochInLog = false;
-                epoch = FIRST_EPOCH;
-                metadataHash = 0;
-            }
-            case ConsumerRecord.SUBSCRIPTION -> put(members.get(subject), null);
-            case ConsumerRecord.ASSIGNMENT -> {
-                Member before = members.get(subject);
-                if (before != null) {
-                    put(before, Member.joining(subject, before.subscription()));
-                }
-            }
-            case ConsumerRecord.TARGET -> footprint.onTarget(targets.remove(subject), null);
-            case ConsumerRecord.TARGETS_COMPLETE -> assignmentEpoch = FIRST_EPOCH;
-            default -> throw new IllegalArgumentException("type=" + removed.type());
+    private void applyAssignment(String memberId, Reconciled reconciled) {
+        Member before = members.get(memberId);
+        if (reconciled != null) {
+            Member now =
+                    reconciled.toMember(memberId, before == null ? MemberSubscription.NONE : before.subscription());
+            put(before, now);
+            ownershipEpochs.get(memberId).restore(now, reconciled.history());
+        } else if (before != null) {
+            put(before, Member.joining(memberId, before.subscription()));
         }
     }
 
@@ -387,12 +385,23 @@ public abstract class AssignedGroup implements ConsumerGroup {
         }
     }
 
-    /** Adds the epochs since which the member has owned its partitions. Share groups commit no offsets, and need none. */
-    Reconciled withHistory(Reconciled record) {
-        OwnershipEpochs epochs = ownershipEpochs.get(record.subject());
-        return epochs == null || type() == GroupType.SHARE
-                ? record
-                : record.with(epochs.historyAfter(record.toMember(MemberSubscription.NONE)));
+    /** Creates a record of this group. A null value makes it a tombstone. */
+    public <V> ConsumerGroupRecord<V> record(RecordType<V> recordType, String subject, V value) {
+        return new ConsumerGroupRecord<>(type(), groupId, recordType, subject, value);
+    }
+
+    /**
+     * Creates the record of a member's assignment, with the epochs since which it has owned its partitions. Share groups
+     * commit no offsets, and need no such history.
+     */
+    ConsumerGroupRecord<Reconciled> assignmentRecord(Member member) {
+        Reconciled value = new Reconciled(
+                member.epoch(), member.previousEpoch(), member.state(), member.assigned(), member.pendingRevocation());
+        OwnershipEpochs epochs = ownershipEpochs.get(member.memberId());
+        return record(
+                RecordTypes.ASSIGNMENT,
+                member.memberId(),
+                epochs == null || usesQueues() ? value : value.withHistory(epochs.historyAfter(member)));
     }
 
     private static int unstable(Member member) {
@@ -400,35 +409,29 @@ public abstract class AssignedGroup implements ConsumerGroup {
     }
 
     @Override
-    public void snapshot(Consumer<GroupRecord> out) {
-        Consumer<ConsumerRecord> records = record -> out.accept(stored(record));
+    public void snapshot(Consumer<GroupRecord> records) {
         if (epochInLog) {
-            records.accept(new EpochChanged(groupId, epoch, metadataHash, changedMs));
+            records.accept(record(RecordTypes.EPOCH, "", new GroupEpoch(epoch, metadataHash, changedMs)));
         }
         for (Member member : members.values()) {
-            records.accept(new Subscribed(groupId, member.memberId(), member.subscription()));
-            records.accept(withHistory(Reconciled.of(groupId, member)));
+            records.accept(record(RecordTypes.SUBSCRIPTION, member.memberId(), member.subscription()));
+            records.accept(assignmentRecord(member));
         }
-        targets.forEach((memberId, target) -> records.accept(new Targeted(groupId, memberId, target)));
-
+        targets.forEach((memberId, target) -> records.accept(record(RecordTypes.TARGET, memberId, target)));
         if (assignmentEpoch != FIRST_EPOCH) {
-            records.accept(new TargetsComplete(groupId, assignmentEpoch));
+            records.accept(record(RecordTypes.TARGETS_COMPLETE, "", assignmentEpoch));
         }
     }
 
     @Override
     public void remove(DecisionContext context) {
-        List<Removed> records = new ArrayList<>();
-        BiConsumer<Byte, String> removed = (type, subject) -> records.add(new Removed(type, groupId, subject));
-        members.keySet().forEach(id -> {
-            removed.accept(ConsumerRecord.ASSIGNMENT, id);
-            removed.accept(ConsumerRecord.SUBSCRIPTION, id);
-        });
-        targets.keySet().forEach(id -> removed.accept(ConsumerRecord.TARGET, id));
-
-        removed.accept(ConsumerRecord.TARGETS_COMPLETE, "");
-        removed.accept(ConsumerRecord.EPOCH, "");
-        records.forEach(record -> context.write(stored(record)));
+        for (String memberId : List.copyOf(members.keySet())) {
+            context.write(record(RecordTypes.ASSIGNMENT, memberId, null));
+            context.write(record(RecordTypes.SUBSCRIPTION, memberId, null));
+        }
+        List.copyOf(targets.keySet()).forEach(memberId -> context.write(record(RecordTypes.TARGET, memberId, null)));
+        context.write(record(RecordTypes.TARGETS_COMPLETE, "", null));
+        context.write(record(RecordTypes.EPOCH, "", null));
     }
 
     // ---- offsets
@@ -548,34 +551,5 @@ public abstract class AssignedGroup implements ConsumerGroup {
     @Override
     public void failWaiting(DecisionContext context, Errors error) {
         // Requests of this protocol never wait in the group.
-    }
-
-    // ---- classic members, which only a consumer group can have
-
-    @Override
-    public void classicJoin(
-            DecisionContext context,
-            JoinGroupRequestData request,
-            RequestInfo from,
-            Reply<JoinGroupResponseData> reply) {
-        context.fail(reply, Errors.INCONSISTENT_GROUP_PROTOCOL);
-    }
-
-    @Override
-    public void classicSync(
-            DecisionContext context,
-            SyncGroupRequestData request,
-            RequestInfo from,
-            Reply<SyncGroupResponseData> reply) {
-        context.fail(reply, Errors.UNKNOWN_MEMBER_ID);
-    }
-
-    @Override
-    public void classicHeartbeat(
-            DecisionContext context,
-            HeartbeatRequestData request,
-            RequestInfo from,
-            Reply<HeartbeatResponseData> reply) {
-        context.fail(reply, Errors.UNKNOWN_MEMBER_ID);
     }
 }

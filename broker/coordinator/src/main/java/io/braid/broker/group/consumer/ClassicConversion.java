@@ -7,16 +7,12 @@ import io.braid.broker.group.ClassicMember.Protocol;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
-import io.braid.broker.group.consumer.ConsumerRecord.Targeted;
-import io.braid.broker.group.consumer.ConsumerRecord.TargetsComplete;
 import io.braid.broker.group.consumer.MemberSubscription.Classic;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.GroupType;
 
 /**
  * Converts a live group between the two protocols (KIP-848, "online migration"). A group upgrades when the first
@@ -52,7 +48,6 @@ final class ClassicConversion {
 
     /** Upgrades a classic group to a consumer group. {@link #upgradeError} must have returned "". */
     static void upgrade(DecisionContext context, ClassicGroup classic) {
-        String groupId = classic.groupId();
         int epoch = Math.max(AssignedGroup.FIRST_EPOCH, classic.generation());
         PartitionSet given = PartitionSet.EMPTY;
         for (ClassicMember old : classic.members()) {
@@ -62,18 +57,16 @@ final class ClassicConversion {
         PartitionSet taken = PartitionSet.EMPTY;
         for (ClassicMember old : classic.members()) {
             Member member = member(context, classic, old, epoch, given, taken);
-            taken = taken.plus(member.assigned()).plus(member.pendingRevocation());
+            taken = taken.plus(member.held());
             members.add(member);
         }
-        classic.removeForUpgrade(context);
-        context.write(new EpochChanged(groupId, epoch, 0, context.nowMs()));
+        AssignedGroup group = AssignedGroup.create(context, GroupType.CONSUMER, classic.groupId(), epoch);
         for (Member member : members) {
-            context.write(new Subscribed(groupId, member.memberId(), member.subscription()));
-            context.write(Reconciled.of(groupId, member));
-            context.write(new Targeted(groupId, member.memberId(), member.assigned()));
+            context.write(group.record(RecordTypes.SUBSCRIPTION, member.memberId(), member.subscription()));
+            context.write(group.assignmentRecord(member));
+            context.write(group.record(RecordTypes.TARGET, member.memberId(), member.assigned()));
         }
-        context.write(new TargetsComplete(groupId, epoch));
-        ServerAssignedGroup group = (ServerAssignedGroup) context.group(groupId).orElseThrow();
+        context.write(group.record(RecordTypes.TARGETS_COMPLETE, "", epoch));
         group.onLoaded(context.image(), context.nowMs());
     }
 

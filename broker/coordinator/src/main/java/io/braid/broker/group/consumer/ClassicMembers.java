@@ -1,22 +1,19 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.group.ClassicMember;
 import io.braid.broker.group.ClassicMember.Protocol;
 import io.braid.broker.group.ClassicResponses;
+import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
-import io.braid.broker.group.consumer.ConsumerRecord.Targeted;
 import io.braid.broker.group.consumer.MemberSubscription.Classic;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
@@ -29,31 +26,30 @@ import org.apache.kafka.common.protocol.Errors;
  * as the generation. Heartbeat returns REBALANCE_IN_PROGRESS when the member must reconcile, JoinGroup performs the
  * step, and SyncGroup returns the assignment. There is no leader, and no request waits for other members.
  */
-final class ClassicMembers {
+record ClassicMembers(GroupUpdater updater, ServerAssignedGroup group, DecisionContext context) {
     private static final String CONSUMER = "consumer";
 
     /** The first version in which a new member must obtain its id before it joins (KIP-394). */
     private static final short MEMBER_ID_REQUIRED_VERSION = 4;
 
-    private ClassicMembers() {}
+    ClassicMembers(ServerAssignedGroup group, DecisionContext context) {
+        this(group.updater(context), group, context);
+    }
 
     /**
      * Processes JoinGroup. Ignores subscribed topics that the member may not describe, because the assignment would
      * reveal their partitions.
      */
-    static JoinGroupResponseData join(GroupUpdater updater, JoinGroupRequestData request, RequestInfo from) {
-        ServerAssignedGroup group = updater.group();
-        List<Protocol> protocols = new ArrayList<>();
-        request.protocols().forEach(p -> protocols.add(new Protocol(p.name(), p.metadata())));
+    JoinGroupResponseData join(JoinGroupRequestData request, RequestInfo from) {
+        List<Protocol> protocols = ClassicMember.protocolsOf(request.protocols());
         String instanceId = Objects.requireNonNullElse(request.groupInstanceId(), "");
         Member present = instanceId.isEmpty() ? group.member(request.memberId()) : group.memberOfInstance(instanceId);
         Optional<ClassicConsumerCodec.Subscription> decoded = protocols.isEmpty()
                 ? Optional.empty()
-                : ClassicConsumerCodec.subscription(
-                        protocols.get(0).metadata(), updater.context().image());
+                : ClassicConsumerCodec.subscription(protocols.get(0).metadata(), context.image());
         if (!request.protocolType().equals(CONSUMER)
                 || decoded.isEmpty()
-                || !shareProtocol(group, request.memberId(), protocols)) {
+                || !shareProtocol(request.memberId(), protocols)) {
             return ClassicResponses.joinFailed(request.memberId(), Errors.INCONSISTENT_GROUP_PROTOCOL);
         }
         if (protocols.stream().mapToLong(p -> p.metadata().length).sum() > HeartbeatCheck.MAX_SUBSCRIPTION_LENGTH) {
@@ -70,7 +66,7 @@ final class ClassicMembers {
         }
         String memberId = request.memberId();
         if (memberId.isEmpty()) {
-            memberId = updater.context().newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
+            memberId = context.newMemberId(instanceId.isEmpty() ? from.clientId() : instanceId);
             if (instanceId.isEmpty() && from.version() >= MEMBER_ID_REQUIRED_VERSION) {
                 return ClassicResponses.joinFailed(memberId, Errors.MEMBER_ID_REQUIRED);
             }
@@ -87,20 +83,19 @@ final class ClassicMembers {
                 "",
                 "",
                 Optional.of(new Classic(request.sessionTimeoutMs(), protocols)));
-        if (!updater.admits(present, memberId, subscription, from.user())) {
+        if (!updater.admits(present, memberId, subscription, from.user(), 0)) {
             return ClassicResponses.joinFailed(request.memberId(), Errors.GROUP_MAX_SIZE_REACHED);
         }
         if (present != null && request.memberId().isEmpty()) {
-            present = replace(updater, present, memberId);
+            present = updater.replace(present, memberId);
         }
-        if (isLastConsumer(group, present)) {
-            updater.write(new Subscribed(group.groupId(), memberId, subscription));
+        if (isLastConsumer(present)) {
+            updater.write(RecordTypes.SUBSCRIPTION, memberId, subscription);
             ClassicConversion.downgrade(updater);
             // The member retries in the classic group.
             return ClassicResponses.joinFailed(request.memberId(), Errors.REBALANCE_IN_PROGRESS);
         }
-        Member now =
-                update(updater, present, memberId, subscription, decoded.get().owned());
+        Member now = update(present, memberId, subscription, decoded.get().owned());
         return new JoinGroupResponseData()
                 .setMemberId(memberId)
                 .setGenerationId(now.epoch())
@@ -109,47 +104,22 @@ final class ClassicMembers {
                 .setLeader("");
     }
 
-    private static Member update(
-            GroupUpdater updater,
-            Member present,
-            String memberId,
-            MemberSubscription subscription,
-            PartitionSet owned) {
-        ServerAssignedGroup group = updater.group();
+    private Member update(Member present, String memberId, MemberSubscription subscription, PartitionSet owned) {
         boolean otherTopics = present == null || !subscription.sameTopics(present.subscription());
         String assignor = group.assignor();
-        if (present == null || !subscription.equals(present.subscription())) {
-            updater.write(new Subscribed(group.groupId(), memberId, subscription));
-        }
+        updater.subscribe(memberId, subscription);
         updater.removeUnusedRegexes();
-        int epoch = group.epoch();
-        updater.refresh();
-        if ((otherTopics || !assignor.equals(group.assignor())) && epoch == group.epoch()) {
-            updater.bumpEpoch();
-        }
+        updater.refresh(otherTopics || !assignor.equals(group.assignor()));
         updater.assign();
         Member now = updater.reconcile(group.member(memberId), owned, otherTopics);
-        long nowMs = updater.context().nowMs();
-        renewSession(group, now, nowMs);
+        renewSession(now);
         group.deadlines().endRebalance(memberId); // the join timeout ends and the sync timeout starts
-        group.deadlines().startRebalance(memberId, nowMs + subscription.rebalanceTimeoutMs());
+        updater.startRebalance(now);
         return now;
     }
 
-    /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment. */
-    private static Member replace(GroupUpdater updater, Member before, String memberId) {
-        ServerAssignedGroup group = updater.group();
-        PartitionSet target = group.target(before.memberId());
-        updater.removeMemberRecords(before);
-        updater.write(new Subscribed(group.groupId(), memberId, before.subscription()));
-        updater.write(new Targeted(group.groupId(), memberId, target));
-        updater.write(new Reconciled(
-                group.groupId(), memberId, 0, 0, MemberState.STABLE, before.assigned(), PartitionSet.EMPTY));
-        return group.member(memberId);
-    }
-
     /** Returns whether this is the last consumer protocol member and the group may downgrade. */
-    private static boolean isLastConsumer(ServerAssignedGroup group, Member present) {
+    private boolean isLastConsumer(Member present) {
         return present != null
                 && !present.isClassic()
                 && group.config().migration().downgrades()
@@ -157,7 +127,7 @@ final class ClassicMembers {
     }
 
     /** Returns whether all classic members share an assignor, which a downgrade requires. */
-    private static boolean shareProtocol(ServerAssignedGroup group, String memberId, List<Protocol> protocols) {
+    private boolean shareProtocol(String memberId, List<Protocol> protocols) {
         Set<String> shared = protocols.stream().map(Protocol::name).collect(Collectors.toSet());
         for (Member member : group.members()) {
             if (!member.memberId().equals(memberId)) {
@@ -170,9 +140,8 @@ final class ClassicMembers {
         return !shared.isEmpty();
     }
 
-    static SyncGroupResponseData sync(GroupUpdater updater, SyncGroupRequestData request) {
-        ServerAssignedGroup group = updater.group();
-        Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
+    SyncGroupResponseData sync(SyncGroupRequestData request) {
+        Errors error = check(request.memberId(), request.groupInstanceId(), request.generationId());
         if (error == Errors.NONE && differs(request.protocolType(), CONSUMER)) {
             error = Errors.INCONSISTENT_GROUP_PROTOCOL;
         }
@@ -189,47 +158,39 @@ final class ClassicMembers {
         if (differs(request.protocolName(), protocol.name())) {
             return new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
         }
-        renewSession(group, member, updater.context().nowMs());
+        renewSession(member);
+        group.deadlines().endRebalance(member.memberId());
         if (member.state() == MemberState.UNREVOKED_PARTITIONS) {
             // The member receives the partitions that it may keep, revokes the rest, and rejoins unprompted.
-            restartRebalanceTimeout(updater, member);
-        } else {
-            group.deadlines().endRebalance(member.memberId());
+            updater.startRebalance(member);
         }
         return new SyncGroupResponseData()
                 .setProtocolType(CONSUMER)
                 .setProtocolName(protocol.name())
-                .setAssignment(ClassicConsumerCodec.assignment(
-                        member.assigned(),
-                        protocol.metadata(),
-                        updater.context().image()));
+                .setAssignment(
+                        ClassicConsumerCodec.assignment(member.assigned(), protocol.metadata(), context.image()));
     }
 
     private static boolean differs(String subscription, String known) {
         return subscription != null && !subscription.equals(known);
     }
 
-    static HeartbeatResponseData heartbeat(GroupUpdater updater, HeartbeatRequestData request) {
-        ServerAssignedGroup group = updater.group();
-        Errors error = check(group, request.memberId(), request.groupInstanceId(), request.generationId());
+    Errors heartbeat(HeartbeatRequestData request) {
+        Errors error = check(request.memberId(), request.groupInstanceId(), request.generationId());
         if (error == Errors.NONE) {
             updater.refresh();
             updater.assign();
             Member member = group.member(request.memberId());
-            renewSession(group, member, updater.context().nowMs());
-            if (mustRejoin(group, member)) {
-                group.deadlines()
-                        .startRebalance(
-                                member.memberId(),
-                                updater.context().nowMs()
-                                        + member.subscription().rebalanceTimeoutMs());
+            renewSession(member);
+            if (mustRejoin(member)) {
+                updater.startRebalance(member);
                 error = Errors.REBALANCE_IN_PROGRESS;
             }
         }
-        return new HeartbeatResponseData().setErrorCode(error.code());
+        return error;
     }
 
-    private static boolean mustRejoin(ServerAssignedGroup group, Member member) {
+    private boolean mustRejoin(Member member) {
         if (member.epoch() != group.assignmentEpoch() || member.state() == MemberState.UNREVOKED_PARTITIONS) {
             return true;
         }
@@ -238,8 +199,7 @@ final class ClassicMembers {
                         .isEmpty();
     }
 
-    static Errors leave(GroupUpdater updater, MemberIdentity identity) {
-        ServerAssignedGroup group = updater.group();
+    Errors leave(MemberIdentity identity) {
         String instanceId = Objects.requireNonNullElse(identity.groupInstanceId(), "");
         Member member = instanceId.isEmpty() ? group.member(identity.memberId()) : group.memberOfInstance(instanceId);
         if (member == null) {
@@ -253,7 +213,7 @@ final class ClassicMembers {
         return Errors.NONE;
     }
 
-    private static Errors check(ServerAssignedGroup group, String memberId, String instanceId, int generation) {
+    private Errors check(String memberId, String instanceId, int generation) {
         Errors error = group.checkMember(memberId, instanceId);
         if (error != Errors.NONE) {
             return error;
@@ -265,18 +225,10 @@ final class ClassicMembers {
         return member.epoch() == generation ? Errors.NONE : Errors.ILLEGAL_GENERATION;
     }
 
-    private static void renewSession(ServerAssignedGroup group, Member member, long nowMs) {
+    private void renewSession(Member member) {
         group.deadlines()
-                .renewSession(member.memberId(), nowMs + classic(member).sessionTimeoutMs());
-    }
-
-    private static void restartRebalanceTimeout(GroupUpdater updater, Member member) {
-        updater.group().deadlines().endRebalance(member.memberId());
-        updater.group()
-                .deadlines()
-                .startRebalance(
-                        member.memberId(),
-                        updater.context().nowMs() + member.subscription().rebalanceTimeoutMs());
+                .renewSession(
+                        member.memberId(), context.nowMs() + classic(member).sessionTimeoutMs());
     }
 
     private static Classic classic(Member member) {

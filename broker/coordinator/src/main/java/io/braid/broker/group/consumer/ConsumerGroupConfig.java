@@ -4,10 +4,12 @@ import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.CoordinatorKeys;
 import io.braid.broker.config.DynamicConfigs;
+import io.braid.broker.group.GroupProtocols;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.GroupType;
 
 /**
  * Settings of consumer groups. A group may override the session timeout and the intervals.
@@ -85,5 +87,17 @@ public record ConsumerGroupConfig(
                 values.get(CoordinatorKeys.CONSUMER_ASSIGNORS),
                 MigrationPolicy.valueOf(policy),
                 DEFAULT.inlineCost());
+    }
+
+    public GroupProtocols.Protocol protocol() {
+        return new GroupProtocols.Protocol(
+                GroupType.CONSUMER,
+                RecordTypes.sharedAnd(RecordTypes.REGEX),
+                groupId -> new ServerAssignedGroup(groupId, this));
+    }
+
+    GroupSettings settingsOf(ClusterImage image, String groupId) {
+        return new GroupSettings(sessionTimeoutMs, heartbeatIntervalMs, assignmentIntervalMs.applyAsInt(image))
+                .overriddenBy(image, groupId, "consumer");
     }
 }

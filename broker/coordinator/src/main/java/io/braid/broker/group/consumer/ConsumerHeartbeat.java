@@ -1,10 +1,8 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.PartitionList;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
 import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.scan.AssignmentRanges;
 import io.braid.protocol.scan.PatternSlots;
@@ -13,9 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -29,6 +25,9 @@ import org.apache.kafka.common.requests.ApiError;
  * the assignments nor the log.
  */
 final class ConsumerHeartbeat {
+    private static final ApiError UNSTORABLE_PATTERN = new ApiError(
+            Errors.GROUP_MAX_SIZE_REACHED,
+            "The pattern matches more topics than a group can store. Use a narrower pattern, a view, or Braid's consumer with a pattern that it can scan.");
 
     private final GroupUpdater updater;
     private final ServerAssignedGroup group;
@@ -37,36 +36,22 @@ final class ConsumerHeartbeat {
     private final String memberId;
     private final Membership membership;
 
-    private ConsumerHeartbeat(
-            GroupUpdater updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from, String memberId) {
+    /** @param request a request that passed {@link HeartbeatCheck} */
+    ConsumerHeartbeat(GroupUpdater updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
         this.updater = updater;
         this.group = updater.group();
         this.request = request;
         this.from = from;
-        this.memberId = memberId;
+        this.memberId =
+                request.memberId().isEmpty() ? updater.context().newUuid().toString() : request.memberId();
         this.membership = new Membership(updater, memberId, request.instanceId());
     }
 
-    /** Processes a request that passed {@link HeartbeatCheck}. */
-    static ConsumerGroupHeartbeatResponseData decide(
-            GroupUpdater updater, ConsumerGroupHeartbeatRequestData request, RequestInfo from) {
-        String memberId =
-                request.memberId().isEmpty() ? updater.context().newUuid().toString() : request.memberId();
-        ConsumerHeartbeat heartbeat = new ConsumerHeartbeat(updater, request, from, memberId);
+    ConsumerGroupHeartbeatResponseData decide() {
         if (request.memberEpoch() < 0) {
-            return heartbeat.leave();
+            return leave();
         }
-        return request.memberEpoch() == 0 ? heartbeat.join() : heartbeat.heartbeat();
-    }
-
-    static ConsumerGroupHeartbeatResponseData errorResponse(Errors error, String message) {
-        return new ConsumerGroupHeartbeatResponseData()
-                .setErrorCode(error.code())
-                .setErrorMessage(message);
-    }
-
-    static ConsumerGroupHeartbeatResponseData outOfMemory() {
-        return errorResponse(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
+        return request.memberEpoch() == 0 ? join() : heartbeat();
     }
 
     /** Returns the estimated heap usage of the group that a joining member would create. */
@@ -75,8 +60,10 @@ final class ConsumerHeartbeat {
                 request.groupId(), request.memberId(), merge(request, from, MemberSubscription.NONE));
     }
 
-    private static ConsumerGroupHeartbeatResponseData rejected(ApiError error) {
-        return errorResponse(error.error(), error.message());
+    static ConsumerGroupHeartbeatResponseData rejected(ApiError error) {
+        return new ConsumerGroupHeartbeatResponseData()
+                .setErrorCode(error.error().code())
+                .setErrorMessage(error.message());
     }
 
     private ConsumerGroupHeartbeatResponseData join() {
@@ -85,8 +72,8 @@ final class ConsumerHeartbeat {
             return rejected(error);
         }
         MemberSubscription updated = merge(request, from, MemberSubscription.NONE);
-        if (!updater.admits(membership.predecessor(), memberId, updated, from.user())) {
-            return outOfMemory();
+        if (!updater.admits(membership.predecessor(), memberId, updated, from.user(), 0)) {
+            return rejected(Membership.OUT_OF_MEMORY);
         }
         Member present = membership.rejoin();
         Member before = present == null ? Member.joining(memberId, MemberSubscription.NONE) : present;
@@ -110,23 +97,20 @@ final class ConsumerHeartbeat {
         try {
             owned = owned();
         } catch (IllegalArgumentException | MalformedException e) {
-            return errorResponse(Errors.INVALID_REQUEST, "TopicPartitions has an invalid partition.");
+            return rejected(new ApiError(Errors.INVALID_REQUEST, "TopicPartitions has an invalid partition."));
         }
         error = membership.checkEpoch(request.memberEpoch(), owned);
         if (error.isFailure()) {
             return rejected(error);
         }
         MemberSubscription updated = merge(request, from, member.subscription());
-        if (!updater.admits(member, memberId, updated, from.user())) {
-            return outOfMemory();
+        if (!updater.admits(member, memberId, updated, from.user(), 0)) {
+            return rejected(Membership.OUT_OF_MEMORY);
         }
         if (hasNoRoomForTopics(updated.regex())) {
             updater.refresh(); // resolves the expression again if the metadata has changed
-            return group.regexState().unstorable.contains(updated.regex())
-                    ? errorResponse(
-                            Errors.GROUP_MAX_SIZE_REACHED,
-                            "The pattern matches more topics than a group can store. Use a narrower pattern, a view, or Braid's consumer with a pattern that it can scan.")
-                    : outOfMemory();
+            boolean unstorable = group.regexState().unstorable.contains(updated.regex());
+            return rejected(unstorable ? UNSTORABLE_PATTERN : Membership.OUT_OF_MEMORY);
         }
         boolean full = request.rebalanceTimeoutMs() >= 0
                 && (request.subscribedTopicNames() != null || request.subscribedTopicRegex() != null)
@@ -150,9 +134,7 @@ final class ConsumerHeartbeat {
     private Member update(Member before, boolean isNew, MemberSubscription updated, PartitionSet owned) {
         String assignor = group.assignor();
         boolean otherTopics = !updated.sameTopics(before.subscription());
-        if (isNew || !updated.equals(before.subscription())) {
-            updater.write(new Subscribed(group.groupId(), memberId, updated));
-        }
+        updater.subscribe(memberId, updated);
         if (otherTopics) {
             updater.removeUnusedRegexes();
         }
@@ -163,12 +145,7 @@ final class ConsumerHeartbeat {
                         updated.regex(),
                         updated.topics().isEmpty() ? PatternSlots.thresholdOf(request) : SlotMembers.NEVER,
                         from.topics());
-        int epoch = group.epoch();
-        updater.refresh();
-        boolean changed = isNew || otherTopics || !assignor.equals(group.assignor());
-        if (changed && epoch == group.epoch()) {
-            updater.bumpEpoch();
-        }
+        updater.refresh(isNew || otherTopics || !assignor.equals(group.assignor()));
         updater.resolveRegexes();
         updater.assign();
         Member member = group.member(memberId);
@@ -207,37 +184,16 @@ final class ConsumerHeartbeat {
         return response;
     }
 
-    /** Merges the fields that the request sets into the known subscription. Returns the same object if it sets none. */
     private static MemberSubscription merge(
             ConsumerGroupHeartbeatRequestData request, RequestInfo from, MemberSubscription known) {
-        boolean nothing = request.instanceId() == null
-                && request.rackId() == null
-                && request.rebalanceTimeoutMs() < 0
-                && request.subscribedTopicNames() == null
-                && request.subscribedTopicRegex() == null
-                && request.serverAssignor() == null
-                && known.classic().isEmpty()
-                && known.clientId().equals(from.clientId())
-                && known.clientHost().equals(from.clientHost());
-        if (nothing) {
-            return known;
-        }
-        return new MemberSubscription(
-                either(request.instanceId(), known.instanceId()),
-                either(request.rackId(), known.rackId()),
-                from.clientId(),
-                from.clientHost(),
-                request.rebalanceTimeoutMs() < 0 ? known.rebalanceTimeoutMs() : request.rebalanceTimeoutMs(),
-                request.subscribedTopicNames() == null
-                        ? known.topics()
-                        : List.copyOf(new TreeSet<>(request.subscribedTopicNames())),
-                either(request.subscribedTopicRegex(), known.regex()),
-                either(request.serverAssignor(), known.assignor()),
-                Optional.empty());
-    }
-
-    private static String either(String updated, String known) {
-        return updated == null ? known : updated;
+        return known.merge(
+                from,
+                request.instanceId(),
+                request.rackId(),
+                request.rebalanceTimeoutMs(),
+                request.subscribedTopicNames(),
+                request.subscribedTopicRegex(),
+                request.serverAssignor());
     }
 
     /** Returns the partitions that the member reports as owned, or null if the request omits them. */

@@ -5,16 +5,12 @@ import io.braid.image.ClusterImage;
 /** The effective values of the settings that a group may override. Immutable. */
 public record GroupSettings(int sessionTimeoutMs, int heartbeatIntervalMs, int assignmentIntervalMs) {
 
-    static GroupSettings of(ClusterImage image, String groupId, ConsumerGroupConfig config) {
-
+    /** Applies a group's overrides of these settings, whose keys start with {@code prefix}. */
+    public GroupSettings overriddenBy(ClusterImage image, String groupId, String prefix) {
         return new GroupSettings(
-                number(image, groupId, "consumer.session.timeout.ms", config.sessionTimeoutMs()),
-                number(image, groupId, "consumer.heartbeat.interval.ms", config.heartbeatIntervalMs()),
-                number(
-                        image,
-                        groupId,
-                        "consumer.assignment.interval.ms",
-                        config.assignmentIntervalMs().applyAsInt(image)));
+                number(image, groupId, prefix + ".session.timeout.ms", sessionTimeoutMs),
+                number(image, groupId, prefix + ".heartbeat.interval.ms", heartbeatIntervalMs),
+                number(image, groupId, prefix + ".assignment.interval.ms", assignmentIntervalMs));
     }
 
     /** Returns a group's override, which was validated when it was set, but stored with any surrounding whitespace. */

@@ -2,9 +2,6 @@ package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
-import io.braid.broker.group.consumer.ConsumerRecord.RegexResolved;
-import io.braid.broker.group.consumer.ConsumerRecord.Removed;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.scan.PatternSlots;
@@ -15,12 +12,10 @@ import java.util.Map;
 final class GroupUpdater extends Rebalancer {
 
     private final ServerAssignedGroup group;
-    private final DecisionContext context;
 
     GroupUpdater(ServerAssignedGroup group, DecisionContext context) {
         super(group, context);
         this.group = group;
-        this.context = context;
     }
 
     @Override
@@ -31,11 +26,11 @@ final class GroupUpdater extends Rebalancer {
     /** Starts resolving the regular expressions on a background thread if their matches may have changed. */
     void resolveRegexes() {
         ServerAssignedGroup.RegexState pending = group.regexState();
-        if (!pending.resolving && RegexResolution.isNeeded(group, context.image())) {
+        if (!pending.resolving && RegexResolution.isNeeded(group, context().image())) {
             pending.resolving = true;
-            pending.slotThreshold = group.slotThreshold(context.image());
-            context.compute(RegexResolution.of(
-                    group, context.image(), context.memory().ceilingBytes() / GroupFootprint.ASSIGNED_TOPIC_BYTES));
+            pending.slotThreshold = group.slotThreshold(context().image());
+            long maxTopics = context().memory().ceilingBytes() / GroupFootprint.ASSIGNED_TOPIC_BYTES;
+            context().compute(new RegexResolution(group, context().image(), maxTopics));
         }
     }
 
@@ -58,7 +53,7 @@ final class GroupUpdater extends Rebalancer {
                     changed |= !reader.getValue().equals(group.regexTopics(regex, reader.getKey()));
                 }
                 if (!now.all().equals(group.regexTopics(regex))) {
-                    write(new RegexResolved(group.groupId(), regex, now.all()));
+                    write(RecordTypes.REGEX, regex, now.all());
                     changed = true;
                 }
                 pending.matchesByPrincipal.put(regex, now.byPrincipal());
@@ -78,21 +73,21 @@ final class GroupUpdater extends Rebalancer {
     /** Returns whether the matches fit in memory and in the log. If not, the expression keeps its previous topics until the metadata changes. */
     private boolean admitsMatches(String regex, RegexResolution.Topics matches) {
         List<String> before = group.regexTopics(regex);
-        boolean storable = RegexResolved.isStorable(matches.all());
+        boolean storable = matches.isStorable();
         if (storable) {
             group.regexState().unstorable.remove(regex);
         } else {
             group.regexState().unstorable.add(regex);
         }
         long moreBytes = matches.truncated()
-                ? context.memory().ceilingBytes() + 1
+                ? context().memory().ceilingBytes() + 1
                 : GroupFootprint.growthOfPattern(regex, before, matches.all());
         if (storable && admits(moreBytes, before != null && !before.isEmpty())) {
             group.regexState().tooLarge.remove(regex);
             return true;
         }
         if (before == null) {
-            write(new RegexResolved(group.groupId(), regex, List.of()));
+            write(RecordTypes.REGEX, regex, List.of());
         }
         group.regexState().tooLarge.add(regex);
         group.regexState().matchesByPrincipal.remove(regex); // the next resolution scans all topics
@@ -109,7 +104,7 @@ final class GroupUpdater extends Rebalancer {
         if (member.state() == MemberState.STABLE && member.epoch() == group.assignmentEpoch() && !subscriptionChanged) {
             return member;
         }
-        ClusterImage image = context.image();
+        ClusterImage image = context().image();
         // The target may be older than the subscription.
         // A deleted topic stays only with its owner, until the next target.
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> {
@@ -122,7 +117,7 @@ final class GroupUpdater extends Rebalancer {
         });
         Member next = Reconciler.step(member, group.assignmentEpoch(), target, owned, this::free, subscriptionChanged);
         if (!next.equals(member)) {
-            write(Reconciled.of(group.groupId(), next));
+            writeAssignment(next);
         }
         return next;
     }
@@ -131,7 +126,7 @@ final class GroupUpdater extends Rebalancer {
         if (!group.slots().mayAssign(wanted)) {
             return PartitionSet.EMPTY;
         }
-        context.resumePoints().keepOnly(group.groupId(), SlotMembers.kindOf(wanted));
+        context().resumePoints().keepOnly(group.groupId(), SlotMembers.kindOf(wanted));
         return group.free(wanted);
     }
 
@@ -158,7 +153,7 @@ final class GroupUpdater extends Rebalancer {
     void removeUnusedRegexes() {
         for (String regex : List.copyOf(group.resolvedRegexes())) {
             if (!group.subscriptions().regexes().contains(regex)) {
-                write(new Removed(ConsumerRecord.REGEX, group.groupId(), regex));
+                write(RecordTypes.REGEX, regex, null);
             }
         }
     }

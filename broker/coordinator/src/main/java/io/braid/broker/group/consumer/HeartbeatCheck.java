@@ -4,6 +4,7 @@ import io.braid.broker.pattern.ClientPattern;
 import java.util.List;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 
 /** Validates a ConsumerGroupHeartbeat independently of the group's state (KIP-848, "request validation"). */
 public final class HeartbeatCheck {
@@ -15,12 +16,7 @@ public final class HeartbeatCheck {
 
     private HeartbeatCheck() {}
 
-    /** A validation error, or {@link Rejection#NONE}. */
-    record Rejection(Errors error, String message) {
-        static final Rejection NONE = new Rejection(Errors.NONE, null);
-    }
-
-    static Rejection check(ConsumerGroupHeartbeatRequestData request, short version, List<String> assignors) {
+    static ApiError check(ConsumerGroupHeartbeatRequestData request, short version, List<String> assignors) {
         int epoch = request.memberEpoch();
         if (request.groupId().isBlank()) {
             return invalid("GroupId can't be empty.");
@@ -44,7 +40,7 @@ public final class HeartbeatCheck {
             return invalid("InstanceId can't be null.");
         }
         if (epoch < 0) {
-            return Rejection.NONE;
+            return ApiError.NONE;
         }
         if (epoch == 0 && request.rebalanceTimeoutMs() < 0) {
             return invalid("RebalanceTimeoutMs must be provided in first request.");
@@ -59,7 +55,7 @@ public final class HeartbeatCheck {
         }
         String assignor = request.serverAssignor();
         if (assignor != null && !assignors.contains(assignor)) {
-            return new Rejection(
+            return new ApiError(
                     Errors.UNSUPPORTED_ASSIGNOR,
                     "ServerAssignor " + assignor + " is not supported. Supported assignors: "
                             + String.join(", ", assignors) + ".");
@@ -67,16 +63,16 @@ public final class HeartbeatCheck {
         return checkRegex(request.subscribedTopicRegex());
     }
 
-    private static Rejection checkRegex(String regex) {
+    private static ApiError checkRegex(String regex) {
         if (regex == null || regex.isEmpty()) {
-            return Rejection.NONE;
+            return ApiError.NONE;
         }
         try {
             TopicPattern.compile(regex);
-            return Rejection.NONE;
+            return ApiError.NONE;
         } catch (IllegalArgumentException e) {
             String quoted = regex.length() > ClientPattern.MAX_LENGTH ? "" : "`" + regex + "` ";
-            return new Rejection(
+            return new ApiError(
                     Errors.INVALID_REGULAR_EXPRESSION,
                     "SubscribedTopicRegex " + quoted + "is not a valid regular expression: " + e.getMessage() + ".");
         }
@@ -103,7 +99,7 @@ public final class HeartbeatCheck {
         return text != null && text.isBlank();
     }
 
-    private static Rejection invalid(String message) {
-        return new Rejection(Errors.INVALID_REQUEST, message);
+    private static ApiError invalid(String message) {
+        return new ApiError(Errors.INVALID_REQUEST, message);
     }
 }

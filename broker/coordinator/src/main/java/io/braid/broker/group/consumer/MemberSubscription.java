@@ -1,9 +1,11 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.ClassicMember;
+import io.braid.broker.group.RequestInfo;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The metadata and subscription that a member has sent. Immutable.
@@ -44,6 +46,31 @@ public record MemberSubscription(
     /** Returns whether both subscribe to the same topic names and regular expression. */
     boolean sameTopics(MemberSubscription other) {
         return topics.equals(other.topics) && regex.equals(other.regex);
+    }
+
+    /**
+     * Merges the fields that a heartbeat sets into this subscription. Returns the same object if nothing changes. An omitted
+     * field is null or negative.
+     */
+    public MemberSubscription merge(
+            RequestInfo from,
+            String newInstanceId,
+            String newRackId,
+            int newTimeoutMs,
+            List<String> newTopics,
+            String newRegex,
+            String newAssignor) {
+        MemberSubscription merged = new MemberSubscription(
+                Objects.requireNonNullElse(newInstanceId, instanceId),
+                Objects.requireNonNullElse(newRackId, rackId),
+                from.clientId(),
+                from.clientHost(),
+                newTimeoutMs < 0 ? rebalanceTimeoutMs : newTimeoutMs,
+                newTopics == null ? topics : List.copyOf(new TreeSet<>(newTopics)),
+                Objects.requireNonNullElse(newRegex, regex),
+                Objects.requireNonNullElse(newAssignor, assignor),
+                Optional.empty());
+        return merged.equals(this) ? this : merged;
     }
 
     /**

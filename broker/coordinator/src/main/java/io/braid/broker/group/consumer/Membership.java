@@ -1,11 +1,8 @@
 package io.braid.broker.group.consumer;
 
+import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
-import io.braid.broker.group.consumer.ConsumerRecord.Targeted;
 import java.util.List;
-import java.util.Locale;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -14,6 +11,9 @@ import org.apache.kafka.common.requests.ApiError;
  * and timeouts. Used for one heartbeat, on the core's thread.
  */
 public final class Membership {
+    /** The error for a member or group that does not fit in memory. */
+    public static final ApiError OUT_OF_MEMORY = new ApiError(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
+
     /** The heartbeat interval of a member that waits for other members or for the coordinator. */
     private static final int WAITING_INTERVAL_MS = 500;
 
@@ -42,7 +42,7 @@ public final class Membership {
         if (predecessor == null && group.memberCount() >= group.limits().maxSize()) {
             return new ApiError(
                     Errors.GROUP_MAX_SIZE_REACHED,
-                    "The " + typeName() + " group has reached its maximum capacity of "
+                    "The " + group.protocolType() + " group has reached its maximum capacity of "
                             + group.limits().maxSize() + " members.");
         }
         if (predecessor != null
@@ -62,32 +62,12 @@ public final class Membership {
     public Member rejoin() {
         Member predecessor = predecessor();
         if (predecessor != null && !predecessor.memberId().equals(memberId)) {
-            return replace(predecessor);
+            return updater.replace(predecessor, memberId);
         }
-        return predecessor != null && predecessor.epoch() == Member.STATIC_LEAVE_EPOCH
-                ? rejoined(predecessor)
-                : predecessor;
-    }
-
-    /** Replaces a static member with its new incarnation, which inherits the assignment (KIP-345). */
-    private Member replace(Member staticMember) {
-        PartitionSet target = group.target(staticMember.memberId());
-        updater.removeMemberRecords(staticMember);
-        updater.write(new Subscribed(group.groupId(), memberId, staticMember.subscription()));
-        updater.write(new Targeted(group.groupId(), memberId, target));
-        Member back = Member.joining(memberId, staticMember.subscription());
-        updater.write(Reconciled.of(group.groupId(), rejoined(back, staticMember.assigned())));
+        if (predecessor != null && predecessor.epoch() == Member.STATIC_LEAVE_EPOCH) {
+            updater.writeAssignment(predecessor.inEpoch(0, 0, MemberState.STABLE, predecessor.assigned()));
+        }
         return group.member(memberId);
-    }
-
-    private Member rejoined(Member member) {
-        updater.write(Reconciled.of(group.groupId(), rejoined(member, member.assigned())));
-        return group.member(memberId);
-    }
-
-    private static Member rejoined(Member member, PartitionSet assigned) {
-        return new Member(
-                member.memberId(), member.subscription(), 0, 0, MemberState.STABLE, assigned, PartitionSet.EMPTY);
     }
 
     /** Checks that the member id and the instance id belong to a current member. */
@@ -109,12 +89,14 @@ public final class Membership {
         boolean valid = !member.isClassic()
                 && member.epoch() != Member.STATIC_LEAVE_EPOCH
                 && (epoch == member.epoch()
-                        || (epoch == member.previousEpoch() && owned != null && member.holds(owned)));
+                        || (epoch == member.previousEpoch()
+                                && owned != null
+                                && member.held().containsAll(owned)));
         return valid
                 ? ApiError.NONE
                 : new ApiError(
                         Errors.FENCED_MEMBER_EPOCH,
-                        "The " + typeName() + " group member has epoch " + member.epoch() + ", not " + epoch
+                        "The " + group.protocolType() + " group member has epoch " + member.epoch() + ", not " + epoch
                                 + ". The member must abandon all its partitions and rejoin.");
     }
 
@@ -129,14 +111,8 @@ public final class Membership {
             updater.remove(List.of(member));
         } else {
             updater.refresh();
-            updater.write(new Reconciled(
-                    group.groupId(),
-                    memberId,
-                    Member.STATIC_LEAVE_EPOCH,
-                    member.epoch(),
-                    MemberState.STABLE,
-                    member.assigned(),
-                    PartitionSet.EMPTY));
+            updater.writeAssignment(
+                    member.inEpoch(Member.STATIC_LEAVE_EPOCH, member.epoch(), MemberState.STABLE, member.assigned()));
             group.deadlines().endRebalance(memberId);
             renewSession();
         }
@@ -152,25 +128,19 @@ public final class Membership {
             group.deadlines().endRebalance(memberId);
         }
         if (now.state() == MemberState.UNREVOKED_PARTITIONS) {
-            startRebalance(now);
+            updater.startRebalance(now);
         }
     }
 
     /** Renews the session, and runs the rebalance timeout because the group waits for the member. */
     public void awaitAcknowledgment(Member member) {
         renewSession();
-        startRebalance(member);
+        updater.startRebalance(member);
     }
 
     private void renewSession() {
-        group.deadlines().renewSession(memberId, updater.context().nowMs() + group.transientState().sessionTimeoutMs);
-    }
-
-    private void startRebalance(Member member) {
-        group.deadlines()
-                .startRebalance(
-                        memberId,
-                        updater.context().nowMs() + member.subscription().rebalanceTimeoutMs());
+        int timeoutMs = group.transientState().settings.sessionTimeoutMs();
+        group.deadlines().renewSession(memberId, updater.context().nowMs() + timeoutMs);
     }
 
     /** Returns whether the member waits for other members or for the assignor. */
@@ -181,11 +151,7 @@ public final class Membership {
 
     /** Returns the heartbeat interval, which is short for a waiting member. */
     public int intervalMs(boolean waiting) {
-        int interval = group.transientState().heartbeatIntervalMs;
+        int interval = group.transientState().settings.heartbeatIntervalMs();
         return waiting ? Math.min(interval, WAITING_INTERVAL_MS) : interval;
-    }
-
-    private String typeName() {
-        return group.type().toString().toLowerCase(Locale.ROOT);
     }
 }

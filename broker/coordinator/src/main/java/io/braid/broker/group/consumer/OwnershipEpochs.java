@@ -1,7 +1,6 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,7 +25,7 @@ final class OwnershipEpochs {
             known = List.of();
             return;
         }
-        PartitionSet has = member.assigned().plus(member.pendingRevocation());
+        PartitionSet has = member.held();
         if (!known.isEmpty() && known.get(known.size() - 1).partitions().equals(has)) {
             return;
         }
@@ -70,7 +69,7 @@ final class OwnershipEpochs {
             return;
         }
         Since[] restored = new Since[gains.size()];
-        PartitionSet owned = member.assigned().plus(member.pendingRevocation());
+        PartitionSet owned = member.held();
         for (int i = gains.size() - 1; i >= 0; i--) {
             restored[i] = new Since(gains.get(i).epoch(), owned);
             owned = owned.minus(gains.get(i).partitions());

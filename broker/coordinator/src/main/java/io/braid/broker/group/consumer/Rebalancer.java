@@ -3,11 +3,8 @@ package io.braid.broker.group.consumer;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.Group;
+import io.braid.broker.group.RecordType;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
-import io.braid.broker.group.consumer.ConsumerRecord.Removed;
-import io.braid.broker.group.consumer.ConsumerRecord.Targeted;
-import io.braid.broker.group.consumer.ConsumerRecord.TargetsComplete;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Map;
@@ -33,17 +30,39 @@ public class Rebalancer {
         return context;
     }
 
-    public void write(ConsumerRecord record) {
-        context.write(group.stored(
-                record instanceof ConsumerRecord.Reconciled reconciled ? group.withHistory(reconciled) : record));
+    /** Writes a record of the group. A null value makes it a tombstone. */
+    public <V> void write(RecordType<V> type, String subject, V value) {
+        context.write(group.record(type, subject, value));
     }
 
-    /** Returns whether there is memory to replace {@code before} (null for a new member) with this subscription. */
-    boolean admits(Member before, String memberId, MemberSubscription subscription, String user) {
-        return admits(before, memberId, subscription, user, 0);
+    /** Stores a member's epochs and current assignment. */
+    public void writeAssignment(Member member) {
+        context.write(group.assignmentRecord(member));
     }
 
-    /** Like the other overload, for a member that also adds {@code moreBytes} outside its subscription. */
+    /** Stores the subscription of a new or existing member, unless it is unchanged. */
+    public void subscribe(String memberId, MemberSubscription subscription) {
+        Member present = group.member(memberId);
+        if (present == null || !subscription.equals(present.subscription())) {
+            write(RecordTypes.SUBSCRIPTION, memberId, subscription);
+        }
+    }
+
+    /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment (KIP-345). */
+    Member replace(Member before, String memberId) {
+        PartitionSet target = group.target(before.memberId());
+        removeMemberRecords(before);
+        write(RecordTypes.SUBSCRIPTION, memberId, before.subscription());
+        write(RecordTypes.TARGET, memberId, target);
+        writeAssignment(Member.joining(memberId, before.subscription()).withAssigned(before.assigned()));
+        return group.member(memberId);
+    }
+
+    /**
+     * Returns whether there is memory to replace {@code before} (null for a new member) with this subscription.
+     *
+     * @param moreBytes the memory that the member adds outside its subscription
+     */
     public boolean admits(
             Member before, String memberId, MemberSubscription subscription, String user, long moreBytes) {
         group.transientState().user = user;
@@ -71,17 +90,23 @@ public class Rebalancer {
             return;
         }
         pending.imageVersion = image.version();
-        GroupSettings settings = group.settings(image);
-        pending.sessionTimeoutMs = settings.sessionTimeoutMs();
-        pending.heartbeatIntervalMs = settings.heartbeatIntervalMs();
-        pending.assignmentIntervalMs = settings.assignmentIntervalMs();
+        pending.settings = group.settings(image);
         if (group.hashOf(image) != group.metadataHash()) {
             bumpEpoch();
         }
         onNewImage();
     }
 
-    /** Called by {@link #refresh} for each new image version. */
+    /** Like {@link #refresh()}, but also bumps the group epoch if a member has {@code changed}. It is bumped only once. */
+    public void refresh(boolean changed) {
+        int epoch = group.epoch();
+        refresh();
+        if (changed && epoch == group.epoch()) {
+            bumpEpoch();
+        }
+    }
+
+    /** Called by {@link #refresh()} for each new image version. */
     protected void onNewImage() {}
 
     /** Postpones the next assignment, so that more members can join first. */
@@ -89,8 +114,16 @@ public class Rebalancer {
         group.transientState().delayedUntilMs = context.nowMs() + delayMs;
     }
 
+    /** Starts the member's rebalance timeout unless it is already running. */
+    void startRebalance(Member member) {
+        group.deadlines()
+                .startRebalance(
+                        member.memberId(),
+                        context.nowMs() + member.subscription().rebalanceTimeoutMs());
+    }
+
     public void bumpEpoch() {
-        write(new EpochChanged(group.groupId(), group.epoch() + 1, group.hashOf(context.image()), context.nowMs()));
+        write(RecordTypes.EPOCH, "", new GroupEpoch(group.epoch() + 1, group.hashOf(context.image()), context.nowMs()));
     }
 
     /**
@@ -103,7 +136,7 @@ public class Rebalancer {
         if (group.epoch() == group.assignmentEpoch() || pending.assigning) {
             return;
         }
-        long fromMs = Math.max(pending.assignedMs + pending.assignmentIntervalMs, pending.delayedUntilMs);
+        long fromMs = Math.max(pending.assignedMs + pending.settings.assignmentIntervalMs(), pending.delayedUntilMs);
         if (context.nowMs() < fromMs) {
             pending.assignMs = fromMs;
             return;
@@ -151,10 +184,10 @@ public class Rebalancer {
                 group.transientState().assignedMs = context.nowMs();
             }
             if (member != null && !target.equals(group.target(member.memberId()))) {
-                write(new Targeted(group.groupId(), member.memberId(), target));
+                write(RecordTypes.TARGET, member.memberId(), target);
             }
         }
-        write(new TargetsComplete(group.groupId(), run.epoch()));
+        write(RecordTypes.TARGETS_COMPLETE, "", run.epoch());
         context.rebalanced();
     }
 
@@ -164,7 +197,7 @@ public class Rebalancer {
         onMembersRemoved();
         bumpEpoch();
         if (group.isEmpty()) {
-            write(new TargetsComplete(group.groupId(), group.epoch()));
+            write(RecordTypes.TARGETS_COMPLETE, "", group.epoch());
             group.transientState().assignedMs = 0; // the next member need not wait for the assignment interval
         } else {
             rebalanceRemaining();
@@ -182,10 +215,10 @@ public class Rebalancer {
     /** Writes one member's tombstones without bumping the epoch. */
     protected void removeMemberRecords(Member member) {
         String id = member.memberId();
-        write(new Removed(ConsumerRecord.ASSIGNMENT, group.groupId(), id));
+        write(RecordTypes.ASSIGNMENT, id, null);
         if (group.hasTarget(id)) {
-            write(new Removed(ConsumerRecord.TARGET, group.groupId(), id));
+            write(RecordTypes.TARGET, id, null);
         }
-        write(new Removed(ConsumerRecord.SUBSCRIPTION, group.groupId(), id));
+        write(RecordTypes.SUBSCRIPTION, id, null);
     }
 }

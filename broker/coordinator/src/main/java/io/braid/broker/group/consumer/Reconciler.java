@@ -43,14 +43,7 @@ public final class Reconciler {
         PartitionSet keep = member.assigned().intersect(target);
         PartitionSet revoke = member.assigned().minus(target);
         if (!revoke.isEmpty() && mayOwn(owned, revoke)) {
-            return new Member(
-                    member.memberId(),
-                    member.subscription(),
-                    member.epoch(),
-                    member.previousEpoch(),
-                    MemberState.UNREVOKED_PARTITIONS,
-                    keep,
-                    revoke);
+            return member.revoking(keep, revoke);
         }
         // Partitions that the member has just revoked count as owned until the release is recorded. This matters only
         // if the target has changed in the meantime to include them again, and then costs one more heartbeat.
@@ -65,14 +58,7 @@ public final class Reconciler {
                 && assigned.equals(member.assigned())) {
             return member;
         }
-        return new Member(
-                member.memberId(),
-                member.subscription(),
-                targetEpoch,
-                member.epoch(),
-                state,
-                assigned,
-                PartitionSet.EMPTY);
+        return member.inEpoch(targetEpoch, member.epoch(), state, assigned);
     }
 
     private static boolean mayOwn(PartitionSet owned, PartitionSet partitions) {

@@ -6,6 +6,7 @@ import io.braid.broker.pattern.ScanPattern;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.scan.PatternSlots;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ final class RegexResolution implements Computation<GroupRequest> {
     private final ClusterImage image;
     private final ClusterImage before;
     private final boolean complete;
-    private final List<Expression> expressions;
+    private final List<Expression> expressions = new ArrayList<>();
     private final long maxTopics;
     private final int slotThreshold;
 
@@ -58,23 +59,38 @@ final class RegexResolution implements Computation<GroupRequest> {
      * @param byPrincipal the matches of each principal
      * @param truncated whether the expression was skipped because it or earlier ones matched too many topics
      */
-    record Topics(List<String> all, Map<String, List<String>> byPrincipal, boolean truncated) {}
+    record Topics(List<String> all, Map<String, List<String>> byPrincipal, boolean truncated) {
+        /** Leaves room in the largest log entry for the key, and for the records that precede this one in its batch. */
+        private static final int MAX_BYTES = EntryBatch.MAX_BATCH_BYTES - (1 << 20);
 
-    private RegexResolution(
-            ServerAssignedGroup group,
-            ClusterImage image,
-            ClusterImage before,
-            boolean complete,
-            List<Expression> expressions,
-            long maxTopics) {
-        this.maxTopics = maxTopics;
-        this.slotThreshold = group.slotThreshold(image);
+        /** A topic id with one range, in both the assigned and the revoked partitions of a member's record. */
+        private static final int ASSIGNMENT_BYTES = 48;
+
+        /** Returns whether the names fit in one log entry, and so does their assignment to one member. */
+        boolean isStorable() {
+            return all.size() <= MAX_BYTES / ASSIGNMENT_BYTES
+                    && all.stream().mapToLong(name -> name.length() + 2L).sum() <= MAX_BYTES;
+        }
+    }
+
+    /** @param maxTopics the total number of matches after which further expressions are skipped */
+    RegexResolution(ServerAssignedGroup group, ClusterImage image, long maxTopics) {
         this.group = group;
         this.groupId = group.groupId();
         this.image = image;
-        this.before = before;
-        this.complete = complete;
-        this.expressions = expressions;
+        this.before = group.regexState().resolvedOn;
+        this.complete = group.allPermissionsKnown();
+        this.maxTopics = maxTopics;
+        this.slotThreshold = group.slotThreshold(image);
+        Map<String, Map<String, Predicate<String>>> readers =
+                group.regexSubscribers().takePermissions();
+        for (String regex : group.subscriptions().regexes()) {
+            expressions.add(new Expression(
+                    regex,
+                    group.regexTopics(regex),
+                    readers.getOrDefault(regex, Map.of()),
+                    group.regexState().matchesByPrincipal.getOrDefault(regex, Map.of())));
+        }
     }
 
     static boolean isNeeded(ServerAssignedGroup group, ClusterImage image) {
@@ -88,22 +104,6 @@ final class RegexResolution implements Computation<GroupRequest> {
                 || group.regexState().slotThreshold != group.slotThreshold(image)
                 || (!group.regexState().resolvedForAll && group.allPermissionsKnown())
                 || group.subscriptions().regexes().stream().anyMatch(regex -> group.regexTopics(regex) == null);
-    }
-
-    /** @param maxTopics the total number of matches after which further expressions are skipped */
-    static RegexResolution of(ServerAssignedGroup group, ClusterImage image, long maxTopics) {
-        Map<String, Map<String, Predicate<String>>> readers =
-                group.regexSubscribers().takePermissions();
-        List<Expression> expressions = new ArrayList<>();
-        for (String regex : group.subscriptions().regexes()) {
-            expressions.add(new Expression(
-                    regex,
-                    group.regexTopics(regex),
-                    readers.getOrDefault(regex, Map.of()),
-                    group.regexState().matchesByPrincipal.getOrDefault(regex, Map.of())));
-        }
-        return new RegexResolution(
-                group, image, group.regexState().resolvedOn, group.allPermissionsKnown(), expressions, maxTopics);
     }
 
     /** Returns the matches by expression. */

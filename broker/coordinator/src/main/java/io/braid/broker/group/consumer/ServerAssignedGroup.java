@@ -1,13 +1,9 @@
 package io.braid.broker.group.consumer;
 
-import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.RegexResolved;
-import io.braid.broker.group.consumer.ConsumerRecord.Removed;
 import io.braid.controller.Limits;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -23,11 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.HeartbeatRequestData;
-import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
@@ -82,11 +76,6 @@ final class ServerAssignedGroup extends AssignedGroup {
     @Override
     public GroupType type() {
         return GroupType.CONSUMER;
-    }
-
-    @Override
-    public String protocolType() {
-        return "consumer";
     }
 
     @Override
@@ -211,7 +200,7 @@ final class ServerAssignedGroup extends AssignedGroup {
 
     @Override
     protected GroupSettings settings(ClusterImage image) {
-        return GroupSettings.of(image, groupId(), config);
+        return config.settingsOf(image, groupId());
     }
 
     @Override
@@ -219,35 +208,21 @@ final class ServerAssignedGroup extends AssignedGroup {
         return AssignmentRun.of(this, image);
     }
 
-    @Override
-    protected Function<ClusterImage, PartitionSet> partitionsOf(PartitionSet assigned) {
-        return image -> assigned;
-    }
-
-    @Override
-    protected Uuid assignmentKey(TopicImage topic) {
-        return topic.id();
-    }
-
     // ---- records
 
     @Override
-    protected ConsumerGroupRecord stored(ConsumerRecord record) {
-        return record;
+    public void apply(ConsumerGroupRecord<?> record) {
+        super.apply(record);
+        record.ifOf(RecordTypes.REGEX, this::applyRegex);
     }
 
-    @Override
-    public void apply(ConsumerGroupRecord record) {
-        if (record instanceof RegexResolved resolved) {
-            List<String> before = regexTopics.put(resolved.subject(), resolved.topics());
-            footprint().onPattern(resolved.subject(), before, resolved.topics());
-        } else if (record instanceof Removed removed && removed.type() == ConsumerRecord.REGEX) {
-            footprint().onPattern(removed.subject(), regexTopics.remove(removed.subject()), null);
-            regexState.tooLarge.remove(removed.subject());
-            regexState.unstorable.remove(removed.subject());
-            regexState.matchesByPrincipal.remove(removed.subject());
-        } else {
-            super.apply(record);
+    private void applyRegex(String regex, List<String> topics) {
+        footprint()
+                .onPattern(regex, topics == null ? regexTopics.remove(regex) : regexTopics.put(regex, topics), topics);
+        if (topics == null) {
+            regexState.tooLarge.remove(regex);
+            regexState.unstorable.remove(regex);
+            regexState.matchesByPrincipal.remove(regex);
         }
     }
 
@@ -263,13 +238,13 @@ final class ServerAssignedGroup extends AssignedGroup {
     @Override
     public void snapshot(Consumer<GroupRecord> records) {
         super.snapshot(records);
-        regexTopics.forEach((regex, topics) -> records.accept(new RegexResolved(groupId(), regex, topics)));
+        regexTopics.forEach((regex, topics) -> records.accept(record(RecordTypes.REGEX, regex, topics)));
     }
 
     @Override
     public void remove(DecisionContext context) {
         for (String regex : List.copyOf(regexTopics.keySet())) {
-            context.write(new Removed(ConsumerRecord.REGEX, groupId(), regex));
+            context.write(record(RecordTypes.REGEX, regex, null));
         }
         super.remove(context);
     }
@@ -277,34 +252,22 @@ final class ServerAssignedGroup extends AssignedGroup {
     // ---- classic protocol members
 
     @Override
-    public void classicJoin(
-            DecisionContext context,
-            JoinGroupRequestData request,
-            RequestInfo from,
-            Reply<JoinGroupResponseData> reply) {
-        context.respond(reply, ClassicMembers.join(new GroupUpdater(this, context), request, from));
+    public JoinGroupResponseData classicJoin(DecisionContext context, JoinGroupRequestData request, RequestInfo from) {
+        return new ClassicMembers(this, context).join(request, from);
     }
 
     @Override
-    public void classicSync(
-            DecisionContext context,
-            SyncGroupRequestData request,
-            RequestInfo from,
-            Reply<SyncGroupResponseData> reply) {
-        context.respond(reply, ClassicMembers.sync(new GroupUpdater(this, context), request));
+    public SyncGroupResponseData classicSync(DecisionContext context, SyncGroupRequestData request) {
+        return new ClassicMembers(this, context).sync(request);
     }
 
     @Override
-    public void classicHeartbeat(
-            DecisionContext context,
-            HeartbeatRequestData request,
-            RequestInfo from,
-            Reply<HeartbeatResponseData> reply) {
-        context.respond(reply, ClassicMembers.heartbeat(new GroupUpdater(this, context), request));
+    public Errors classicHeartbeat(DecisionContext context, HeartbeatRequestData request) {
+        return new ClassicMembers(this, context).heartbeat(request);
     }
 
     @Override
-    public Errors classicLeave(DecisionContext context, MemberIdentity identity, RequestInfo from) {
-        return ClassicMembers.leave(new GroupUpdater(this, context), identity);
+    public Errors classicLeave(DecisionContext context, MemberIdentity identity) {
+        return new ClassicMembers(this, context).leave(identity);
     }
 }

@@ -19,7 +19,7 @@ final class UnconfirmedPartitions {
         if (owned == null && before.equals(now)) {
             return;
         }
-        PartitionSet held = now.assigned().plus(now.pendingRevocation());
+        PartitionSet held = now.held();
         PartitionSet unconfirmed = owned != null
                 ? held.minus(owned)
                 : of(now).intersect(held).plus(now.assigned().minus(before.assigned()));

@@ -1,24 +1,17 @@
 package io.braid.broker.group.share;
 
-import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
-import io.braid.broker.group.RequestInfo;
-import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignedGroup;
 import io.braid.broker.group.consumer.AssignmentInput;
 import io.braid.broker.group.consumer.AssignmentRun;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
-import io.braid.broker.group.consumer.ConsumerRecord;
 import io.braid.broker.group.consumer.GroupSettings;
-import io.braid.broker.group.consumer.Member;
 import io.braid.broker.group.consumer.Rebalancer;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import java.util.function.Function;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A share group. Its members never revoke partitions, because several may consume the same one. Owned by the core's thread. */
@@ -54,11 +47,6 @@ final class ShareGroup extends AssignedGroup {
     @Override
     public GroupType type() {
         return GroupType.SHARE;
-    }
-
-    @Override
-    public String protocolType() {
-        return "share";
     }
 
     @Override
@@ -113,37 +101,7 @@ final class ShareGroup extends AssignedGroup {
     }
 
     @Override
-    protected Function<ClusterImage, PartitionSet> partitionsOf(PartitionSet assigned) {
-        return image -> assigned;
-    }
-
-    @Override
-    protected Uuid assignmentKey(TopicImage topic) {
-        return topic.id();
-    }
-
-    @Override
-    protected void onMemberChanged(Member before, Member now) {
-        // The group has no further state per member.
-    }
-
-    @Override
-    protected ConsumerGroupRecord stored(ConsumerRecord record) {
-        return new ShareRecord(record);
-    }
-
-    @Override
-    public void apply(ConsumerGroupRecord record) {
-        super.apply(((ShareRecord) record).change());
-    }
-
-    @Override
     public Errors checkCommit(String memberId, String instanceId, int memberEpoch, short version, long nowMs) {
         return Errors.GROUP_ID_NOT_FOUND;
-    }
-
-    @Override
-    public Errors classicLeave(DecisionContext context, MemberIdentity identity, RequestInfo from) {
-        return Errors.UNKNOWN_MEMBER_ID;
     }
 }

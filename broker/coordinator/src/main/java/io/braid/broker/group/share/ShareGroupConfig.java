@@ -3,11 +3,13 @@ package io.braid.broker.group.share;
 import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.DynamicConfigs;
-import io.braid.broker.config.QueueKeys;
 import io.braid.broker.config.ShareGroupKeys;
+import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.consumer.GroupSettings;
+import io.braid.broker.group.consumer.RecordTypes;
 import io.braid.image.ClusterImage;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.GroupType;
 
 /**
  * The membership settings of share groups. A group may override all but the maximum size.
@@ -27,17 +29,16 @@ public record ShareGroupConfig(
     }
 
     GroupSettings settingsOf(ClusterImage image, String groupId) {
-        int sessionMs = GroupSettings.number(image, groupId, QueueKeys.SESSION_TIMEOUT_MS.name(), sessionTimeoutMs);
-        int heartbeatMs =
-                GroupSettings.number(image, groupId, QueueKeys.HEARTBEAT_INTERVAL_MS.name(), heartbeatIntervalMs);
+        GroupSettings set = new GroupSettings(
+                        sessionTimeoutMs, heartbeatIntervalMs, assignmentIntervalMs.applyAsInt(image))
+                .overriddenBy(image, groupId, "share");
         // A node cannot reject a longer interval at startup, because earlier releases accepted it.
-        return new GroupSettings(
-                sessionMs,
-                Math.max(1, Math.min(heartbeatMs, sessionMs / 2)),
-                GroupSettings.number(
-                        image,
-                        groupId,
-                        QueueKeys.ASSIGNMENT_INTERVAL_MS.name(),
-                        assignmentIntervalMs.applyAsInt(image)));
+        int heartbeatMs = Math.max(1, Math.min(set.heartbeatIntervalMs(), set.sessionTimeoutMs() / 2));
+        return new GroupSettings(set.sessionTimeoutMs(), heartbeatMs, set.assignmentIntervalMs());
+    }
+
+    public GroupProtocols.Protocol protocol() {
+        return new GroupProtocols.Protocol(
+                GroupType.SHARE, RecordTypes.sharedAnd(), groupId -> new ShareGroup(groupId, this));
     }
 }

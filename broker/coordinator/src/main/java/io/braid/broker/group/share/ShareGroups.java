@@ -1,18 +1,18 @@
 package io.braid.broker.group.share;
 
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.assignment.PartitionList;
 import io.braid.broker.group.consumer.AssignedGroup;
-import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
 import io.braid.broker.group.consumer.GroupFootprint;
 import io.braid.broker.group.consumer.Member;
 import io.braid.broker.group.consumer.MemberSubscription;
+import io.braid.broker.group.consumer.Membership;
 import io.braid.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
@@ -22,7 +22,6 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** The decisions that administer share groups. Run them with {@code GroupCoordinator.decide}. Stateless. */
 public final class ShareGroups {
-    static final ApiError OUT_OF_MEMORY = new ApiError(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED);
 
     private ShareGroups() {}
 
@@ -39,9 +38,9 @@ public final class ShareGroups {
             return notFound(context, groupId);
         }
         if (!context.admits(groupId, user, bytes, Growth.NEW)) {
-            return OUT_OF_MEMORY;
+            return Membership.OUT_OF_MEMORY;
         }
-        context.write(new ShareRecord(new EpochChanged(groupId, AssignedGroup.FIRST_EPOCH, 0, context.nowMs())));
+        AssignedGroup.create(context, GroupType.SHARE, groupId, AssignedGroup.FIRST_EPOCH);
         return ApiError.NONE;
     }
 

@@ -4,8 +4,6 @@ import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.PartitionList;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
 import io.braid.broker.group.consumer.GroupFootprint;
 import io.braid.broker.group.consumer.Member;
 import io.braid.broker.group.consumer.MemberState;
@@ -15,9 +13,6 @@ import io.braid.broker.group.consumer.Rebalancer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeSet;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
@@ -25,18 +20,12 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.TopicPart
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/** Processes one ShareGroupHeartbeat, with which a member joins, leaves and receives its assignment. Used on the core's thread. */
-public final class ShareHeartbeat {
-    private final DecisionContext context;
-    private final ShareGroupHeartbeatRequestData request;
-    private final RequestInfo from;
-
-    /** @param request a request that passed {@link #check} */
-    public ShareHeartbeat(DecisionContext context, ShareGroupHeartbeatRequestData request, RequestInfo from) {
-        this.context = context;
-        this.request = request;
-        this.from = from;
-    }
+/**
+ * Processes one ShareGroupHeartbeat, with which a member joins, leaves and receives its assignment. Used on the core's thread.
+ *
+ * @param request a request that passed {@link #check}
+ */
+public record ShareHeartbeat(DecisionContext context, ShareGroupHeartbeatRequestData request, RequestInfo from) {
 
     /** Validates the fields of a request. */
     public static ApiError check(ShareGroupHeartbeatRequestData request) {
@@ -102,23 +91,17 @@ public final class ShareHeartbeat {
         Member known = group.member(request.memberId());
         MemberSubscription subscription = subscription(known);
         if (!updater.admits(known, request.memberId(), subscription, from.user(), 0)) {
-            return errorResponse(ShareGroups.OUT_OF_MEMORY);
+            return errorResponse(Membership.OUT_OF_MEMORY);
         }
-        if (known == null || !subscription.equals(known.subscription())) {
-            updater.write(new Subscribed(group.groupId(), request.memberId(), subscription));
-        }
+        updater.subscribe(request.memberId(), subscription);
         boolean otherTopics = known == null
                 || !subscription.topics().equals(known.subscription().topics());
-        int epoch = group.epoch();
-        updater.refresh();
-        if (otherTopics && epoch == group.epoch()) {
-            updater.bumpEpoch();
-        }
+        updater.refresh(otherTopics);
         updater.assign();
 
         Member before = group.member(request.memberId());
         if (otherTopics || before.epoch() != group.assignmentEpoch()) {
-            updater.write(reconcile(group, before));
+            updater.writeAssignment(reconcile(group, before));
         }
         Member now = group.member(request.memberId());
         membership.renewDeadlines(before, now);
@@ -130,30 +113,18 @@ public final class ShareHeartbeat {
     }
 
     /** Moves a member directly to its target, which may be older than its subscription. */
-    private Reconciled reconcile(ShareGroup group, Member member) {
+    private Member reconcile(ShareGroup group, Member member) {
         PartitionSet target = group.target(member.memberId()).ofTopics(id -> context.image()
                 .topic(id)
                 .filter(topic -> Collections.binarySearch(member.subscription().topics(), topic.name()) >= 0)
                 .isPresent());
-        return new Reconciled(
-                group.groupId(),
-                member.memberId(),
-                group.assignmentEpoch(),
-                request.memberEpoch(),
-                MemberState.STABLE,
-                target,
-                PartitionSet.EMPTY);
+        return member.inEpoch(group.assignmentEpoch(), request.memberEpoch(), MemberState.STABLE, target);
     }
 
     /** Merges the fields that the request sets into the subscription of a member, which is null if it is new. */
     private MemberSubscription subscription(Member member) {
         MemberSubscription known = member == null ? MemberSubscription.NONE : member.subscription();
-        List<String> topics = request.subscribedTopicNames() == null
-                ? known.topics()
-                : List.copyOf(new TreeSet<>(request.subscribedTopicNames()));
-        String rackId = Objects.requireNonNullElse(request.rackId(), known.rackId());
-        return new MemberSubscription(
-                "", rackId, from.clientId(), from.clientHost(), 0, topics, "", "", Optional.empty());
+        return known.merge(from, null, request.rackId(), -1, request.subscribedTopicNames(), null, null);
     }
 
     private ShareGroupHeartbeatResponseData response(int epoch) {

@@ -1,6 +1,5 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.streams.StreamsRecord.InstanceChanged;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,8 +43,8 @@ final class Instances {
         return byMember.containsKey(memberId) ? of(memberId).bytes(groupId, memberId) : 0;
     }
 
-    void apply(InstanceChanged record) {
-        String memberId = record.memberId();
+    /** Stores the instance of a member, or removes it if it is null. */
+    void put(String memberId, StreamsInstance instance) {
         onTasksChanged(memberId);
         bytes -= bytesOf(memberId);
         StreamsInstance before = byMember.remove(memberId);
@@ -55,12 +54,12 @@ final class Instances {
                 return members.isEmpty() ? null : members;
             });
         }
-        record.instance().ifPresent(instance -> {
+        if (instance != null) {
             byMember.put(memberId, instance);
             membersByProcess
                     .computeIfAbsent(instance.processId(), process -> new HashSet<>())
                     .add(memberId);
-        });
+        }
         bytes += bytesOf(memberId);
         onTasksChanged(memberId);
     }

@@ -3,16 +3,11 @@ package io.braid.broker.group.streams;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupRecord;
-import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.AssignedGroup;
 import io.braid.broker.group.consumer.AssignmentRun;
-import io.braid.broker.group.consumer.ConsumerRecord;
 import io.braid.broker.group.consumer.GroupSettings;
 import io.braid.broker.group.consumer.Member;
-import io.braid.broker.group.streams.StreamsRecord.InstanceChanged;
-import io.braid.broker.group.streams.StreamsRecord.Shared;
-import io.braid.broker.group.streams.StreamsRecord.TopologyChanged;
 import io.braid.controller.Limits;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -21,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -66,11 +62,6 @@ final class StreamsGroup extends AssignedGroup {
     @Override
     public GroupType type() {
         return GroupType.STREAMS;
-    }
-
-    @Override
-    public String protocolType() {
-        return "streams";
     }
 
     @Override
@@ -219,20 +210,13 @@ final class StreamsGroup extends AssignedGroup {
     // ---- records
 
     @Override
-    protected ConsumerGroupRecord stored(ConsumerRecord record) {
-        return new Shared(record);
-    }
-
-    @Override
-    public void apply(ConsumerGroupRecord record) {
-        if (record instanceof Shared shared) {
-            super.apply(shared.change());
-        } else if (record instanceof InstanceChanged changed) {
-            instances.apply(changed);
-        } else if (record instanceof TopologyChanged changed) {
-            topology = changed.topology().orElse(StreamsTopology.NONE);
+    public void apply(ConsumerGroupRecord<?> record) {
+        super.apply(record);
+        record.ifOf(StreamsRecordTypes.INSTANCE, instances::put);
+        record.ifOf(StreamsRecordTypes.TOPOLOGY, (none, changed) -> {
+            topology = Objects.requireNonNullElse(changed, StreamsTopology.NONE);
             plan = null;
-        }
+        });
     }
 
     @Override
@@ -259,24 +243,24 @@ final class StreamsGroup extends AssignedGroup {
     @Override
     public void snapshot(Consumer<GroupRecord> records) {
         if (hasTopology()) {
-            records.accept(new TopologyChanged(groupId(), Optional.of(topology)));
+            records.accept(record(StreamsRecordTypes.TOPOLOGY, "", topology));
         }
         super.snapshot(records);
         instances
                 .all()
                 .forEach((memberId, instance) ->
-                        records.accept(new InstanceChanged(groupId(), memberId, Optional.of(instance))));
+                        records.accept(record(StreamsRecordTypes.INSTANCE, memberId, instance)));
     }
 
     @Override
     public void remove(DecisionContext context) {
-        context.write(new TopologyChanged(groupId(), Optional.empty()));
+        context.write(record(StreamsRecordTypes.TOPOLOGY, "", null));
         super.remove(context);
     }
 
     /** Lets an administrator remove a static member by its instance id. */
     @Override
-    public Errors classicLeave(DecisionContext context, MemberIdentity identity, RequestInfo from) {
+    public Errors classicLeave(DecisionContext context, MemberIdentity identity) {
         Member member = identity.groupInstanceId() == null ? null : memberOfInstance(identity.groupInstanceId());
         if (member == null || !identity.memberId().isEmpty()) {
             return Errors.UNKNOWN_MEMBER_ID;

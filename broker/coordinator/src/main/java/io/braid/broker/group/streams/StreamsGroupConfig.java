@@ -4,9 +4,12 @@ import io.braid.broker.config.BrokerConfigs;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.StreamsGroupKeys;
+import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.consumer.GroupSettings;
+import io.braid.broker.group.consumer.RecordTypes;
 import io.braid.image.ClusterImage;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.GroupType;
 
 /**
  * Settings of streams groups. A group may override all but the maximum size.
@@ -39,11 +42,8 @@ public record StreamsGroupConfig(
     }
 
     GroupSettings settingsOf(ClusterImage image, String groupId) {
-        return new GroupSettings(
-                GroupSettings.number(image, groupId, "streams.session.timeout.ms", sessionTimeoutMs),
-                GroupSettings.number(image, groupId, "streams.heartbeat.interval.ms", heartbeatIntervalMs),
-                GroupSettings.number(
-                        image, groupId, "streams.assignment.interval.ms", assignmentIntervalMs.applyAsInt(image)));
+        return new GroupSettings(sessionTimeoutMs, heartbeatIntervalMs, assignmentIntervalMs.applyAsInt(image))
+                .overriddenBy(image, groupId, "streams");
     }
 
     int initialDelayMsOf(ClusterImage image, String groupId) {
@@ -52,5 +52,12 @@ public record StreamsGroupConfig(
 
     int standbyReplicasOf(ClusterImage image, String groupId) {
         return GroupSettings.number(image, groupId, "streams.num.standby.replicas", standbyReplicas);
+    }
+
+    public GroupProtocols.Protocol protocol() {
+        return new GroupProtocols.Protocol(
+                GroupType.STREAMS,
+                RecordTypes.sharedAnd(StreamsRecordTypes.TOPOLOGY, StreamsRecordTypes.INSTANCE),
+                groupId -> new StreamsGroup(groupId, this));
     }
 }

@@ -1,21 +1,16 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Subscribed;
 import io.braid.broker.group.consumer.GroupFootprint;
 import io.braid.broker.group.consumer.Member;
 import io.braid.broker.group.consumer.MemberSubscription;
 import io.braid.broker.group.consumer.Membership;
-import io.braid.broker.group.streams.StreamsRecord.InstanceChanged;
-import io.braid.broker.group.streams.StreamsRecord.TopologyChanged;
 import io.braid.protocol.scan.RangeSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
@@ -62,10 +57,6 @@ final class StreamsHeartbeat {
                 + newInstance(request).bytes(request.groupId(), request.memberId());
     }
 
-    static StreamsGroupHeartbeatResponseData outOfMemory() {
-        return StreamsProtocol.errorResponse(new ApiError(Errors.GROUP_MAX_SIZE_REACHED, MemoryAccount.EXHAUSTED));
-    }
-
     StreamsGroupHeartbeatResponseData decide() {
         if (request.memberEpoch() < 0) {
             return leave();
@@ -87,16 +78,17 @@ final class StreamsHeartbeat {
                 subscription,
                 instance,
                 topology.bytes() - group.topology().bytes())) {
-            return outOfMemory();
+            return StreamsProtocol.errorResponse(Membership.OUT_OF_MEMORY);
         }
         if (group.isEmpty()) {
             updater.delayAssignment(group.config().initialDelayMsOf(context.image(), group.groupId()));
         }
         if (!topology.equals(group.topology())) {
-            context.write(new TopologyChanged(group.groupId(), Optional.of(topology)));
+            updater.write(StreamsRecordTypes.TOPOLOGY, "", topology);
         }
         boolean rebalance = predecessor == null || isOtherProcess(predecessor, instance);
-        return update(membership.rejoin(), subscription, instance, PartitionSet.EMPTY, rebalance);
+        membership.rejoin();
+        return update(subscription, instance, PartitionSet.EMPTY, rebalance);
     }
 
     /** Requires all members to run the same topology. An empty group accepts any. */
@@ -132,9 +124,9 @@ final class StreamsHeartbeat {
         MemberSubscription subscription = merge(request, from, member.subscription());
         StreamsInstance instance = group.instances().of(memberId).with(request);
         if (!admits(member, subscription, instance, 0)) {
-            return outOfMemory();
+            return StreamsProtocol.errorResponse(Membership.OUT_OF_MEMORY);
         }
-        return update(member, subscription, instance, owned, isOtherProcess(member, instance));
+        return update(subscription, instance, owned, isOtherProcess(member, instance));
     }
 
     private StreamsGroupHeartbeatResponseData leave() {
@@ -147,25 +139,14 @@ final class StreamsHeartbeat {
         return new StreamsGroupHeartbeatResponseData().setMemberId(memberId).setMemberEpoch(request.memberEpoch());
     }
 
-    /** @param present the member, or null if it is new */
     private StreamsGroupHeartbeatResponseData update(
-            Member present,
-            MemberSubscription subscription,
-            StreamsInstance instance,
-            PartitionSet owned,
-            boolean rebalance) {
-        if (present == null || !subscription.equals(present.subscription())) {
-            updater.write(new Subscribed(group.groupId(), memberId, subscription));
-        }
+            MemberSubscription subscription, StreamsInstance instance, PartitionSet owned, boolean rebalance) {
+        updater.subscribe(memberId, subscription);
         if (!instance.equals(group.instances().all().get(memberId))) {
-            context.write(new InstanceChanged(group.groupId(), memberId, Optional.of(instance)));
+            updater.write(StreamsRecordTypes.INSTANCE, memberId, instance);
         }
         noteShutdown();
-        int epoch = group.epoch();
-        updater.refresh();
-        if (rebalance && epoch == group.epoch()) {
-            updater.bumpEpoch();
-        }
+        updater.refresh(rebalance);
         updater.assign();
         Member before = group.member(memberId);
         if (owned != null) {
@@ -212,16 +193,8 @@ final class StreamsHeartbeat {
 
     private static MemberSubscription merge(
             StreamsGroupHeartbeatRequestData request, RequestInfo from, MemberSubscription known) {
-        return new MemberSubscription(
-                Objects.requireNonNullElse(request.instanceId(), known.instanceId()),
-                Objects.requireNonNullElse(request.rackId(), known.rackId()),
-                from.clientId(),
-                from.clientHost(),
-                request.rebalanceTimeoutMs() < 0 ? known.rebalanceTimeoutMs() : request.rebalanceTimeoutMs(),
-                List.of(),
-                "",
-                "",
-                Optional.empty());
+        return known.merge(
+                from, request.instanceId(), request.rackId(), request.rebalanceTimeoutMs(), null, null, null);
     }
 
     /**

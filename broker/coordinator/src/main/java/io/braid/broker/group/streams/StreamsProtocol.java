@@ -1,23 +1,14 @@
 package io.braid.broker.group.streams;
 
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Reply;
-import io.braid.broker.group.ClassicGroup;
-import io.braid.broker.group.ConsumerGroup;
-import io.braid.broker.group.ConsumerGroupRecord;
-import io.braid.broker.group.ConsumerProtocol;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.Group;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.AssignedGroup;
-import io.braid.broker.group.consumer.ConsumerRecord.EpochChanged;
-import io.braid.broker.group.streams.StreamsRecord.Shared;
+import io.braid.broker.group.consumer.Membership;
 import io.braid.controller.MetadataVersion;
-import io.braid.protocol.message.ByteReader;
 import java.util.List;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -25,11 +16,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
-/**
- * The entry point to streams groups (KIP-1071). It also wraps the consumer protocol, so that a core can create groups
- * and read records of both types. Immutable.
- */
-public final class StreamsProtocol implements ConsumerProtocol {
+/** The entry point to streams groups (KIP-1071). Run its decisions with {@code GroupCoordinator.decide}. Stateless. */
+public final class StreamsProtocol {
     /**
      * The outcome of a heartbeat.
      *
@@ -41,13 +29,7 @@ public final class StreamsProtocol implements ConsumerProtocol {
         }
     }
 
-    private final ConsumerProtocol consumers;
-    private final StreamsGroupConfig config;
-
-    public StreamsProtocol(ConsumerProtocol consumers, StreamsGroupConfig config) {
-        this.consumers = consumers;
-        this.config = config;
-    }
+    private StreamsProtocol() {}
 
     public static StreamsGroupHeartbeatResponseData errorResponse(ApiError error) {
         return new StreamsGroupHeartbeatResponseData()
@@ -56,7 +38,7 @@ public final class StreamsProtocol implements ConsumerProtocol {
     }
 
     /** Processes StreamsGroupHeartbeat. A joining member converts an empty group of another type, which keeps its offsets. */
-    public HeartbeatResult streamsHeartbeat(DecisionContext context, CheckedHeartbeat checked, RequestInfo from) {
+    public static HeartbeatResult heartbeat(DecisionContext context, CheckedHeartbeat checked, RequestInfo from) {
         String groupId = checked.request().groupId();
         Group present = context.group(groupId).orElse(null);
         if (!(present instanceof StreamsGroup)) {
@@ -65,14 +47,9 @@ public final class StreamsProtocol implements ConsumerProtocol {
                 return new HeartbeatResult(errorResponse(error));
             }
             if (!context.admits(groupId, from.user(), StreamsHeartbeat.bytesOfNewGroup(checked, from), Growth.NEW)) {
-                return new HeartbeatResult(StreamsHeartbeat.outOfMemory());
+                return new HeartbeatResult(errorResponse(Membership.OUT_OF_MEMORY));
             }
-            if (present instanceof ClassicGroup classic) {
-                classic.removeForUpgrade(context);
-            } else if (present != null) {
-                present.remove(context);
-            }
-            context.write(new Shared(new EpochChanged(groupId, AssignedGroup.FIRST_EPOCH, 0, context.nowMs())));
+            AssignedGroup.create(context, GroupType.STREAMS, groupId, AssignedGroup.FIRST_EPOCH);
         }
         StreamsGroup group = (StreamsGroup) context.group(groupId).orElseThrow();
         StreamsGroupHeartbeatResponseData response = new StreamsHeartbeat(group, context, checked, from).decide();
@@ -107,14 +84,14 @@ public final class StreamsProtocol implements ConsumerProtocol {
     }
 
     /** Keeps the reason why internal topics could not be created, so that the members can report it. */
-    public void onTopicsNotCreated(DecisionContext context, String groupId, String reason) {
+    public static void onTopicsNotCreated(DecisionContext context, String groupId, String reason) {
         if (context.group(groupId).orElse(null) instanceof StreamsGroup group) {
             group.internalTopics().onFailed(reason);
         }
     }
 
     /** Returns one group's entry in a StreamsGroupDescribe response, which may be an error. */
-    public DescribedGroup describeStreams(DecisionContext context, String groupId) {
+    public static DescribedGroup describe(DecisionContext context, String groupId) {
         if (context.group(groupId).orElse(null) instanceof StreamsGroup group) {
             return StreamsGroupDescriber.of(group, context.image());
         }
@@ -126,31 +103,5 @@ public final class StreamsProtocol implements ConsumerProtocol {
 
     private static String notFound(String groupId, boolean exists) {
         return "Group " + groupId + (exists ? " is not a streams group." : " not found.");
-    }
-
-    @Override
-    public ConsumerGroup newGroup(ConsumerGroupRecord first) {
-        return first instanceof StreamsRecord ? new StreamsGroup(first.groupId(), config) : consumers.newGroup(first);
-    }
-
-    @Override
-    public ConsumerGroupRecord read(byte type, String groupId, ByteReader key, ByteReader value) {
-        return type >= StreamsRecord.FIRST
-                ? StreamsRecord.read(type, groupId, key, value)
-                : consumers.read(type, groupId, key, value);
-    }
-
-    @Override
-    public void heartbeat(
-            DecisionContext context,
-            ConsumerGroupHeartbeatRequestData request,
-            RequestInfo from,
-            Reply<ConsumerGroupHeartbeatResponseData> reply) {
-        consumers.heartbeat(context, request, from, reply);
-    }
-
-    @Override
-    public ConsumerGroupDescribeResponseData.DescribedGroup describe(DecisionContext context, String groupId) {
-        return consumers.describe(context, groupId);
     }
 }

@@ -2,13 +2,10 @@ package io.braid.broker.group.streams;
 
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.assignment.PartitionSet;
-import io.braid.broker.group.consumer.ConsumerRecord.Reconciled;
 import io.braid.broker.group.consumer.Member;
 import io.braid.broker.group.consumer.MemberState;
 import io.braid.broker.group.consumer.Rebalancer;
 import io.braid.broker.group.consumer.Reconciler;
-import io.braid.broker.group.streams.StreamsRecord.InstanceChanged;
-import java.util.Optional;
 
 /**
  * The state transitions of one streams group. Reconciliation keeps two invariants: at most one member holds a task as
@@ -25,7 +22,7 @@ final class StreamsUpdater extends Rebalancer {
 
     @Override
     protected void removeMemberRecords(Member member) {
-        context().write(new InstanceChanged(group.groupId(), member.memberId(), Optional.empty()));
+        write(StreamsRecordTypes.INSTANCE, member.memberId(), null);
         super.removeMemberRecords(member);
     }
 
@@ -59,16 +56,9 @@ final class StreamsUpdater extends Rebalancer {
         Member stepped = Reconciler.step(
                 member, group.assignmentEpoch(), target(member), owned, wanted -> free(member, wanted), false);
         PartitionSet promoted = Tasks.inOtherRole(Tasks.actives(stepped.assigned()));
-        Member next = new Member(
-                stepped.memberId(),
-                stepped.subscription(),
-                stepped.epoch(),
-                stepped.previousEpoch(),
-                stepped.state(),
-                stepped.assigned().minus(promoted),
-                stepped.pendingRevocation());
+        Member next = stepped.withAssigned(stepped.assigned().minus(promoted));
         if (!next.equals(member)) {
-            write(Reconciled.of(group.groupId(), next));
+            writeAssignment(next);
         }
         if (!member.assigned().containsAll(next.assigned())) {
             group.unacknowledged().add(member.memberId());
@@ -89,8 +79,7 @@ final class StreamsUpdater extends Rebalancer {
         PartitionSet inProcess = PartitionSet.EMPTY;
         for (String memberId : group.instances().inProcessOf(member.memberId())) {
             if (!memberId.equals(member.memberId())) {
-                Member other = group.member(memberId);
-                inProcess = inProcess.plus(other.assigned()).plus(other.pendingRevocation());
+                inProcess = inProcess.plus(group.member(memberId).held());
             }
         }
         PartitionSet allowed = wanted.minus(inProcess).minus(Tasks.inOtherRole(inProcess));

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.TopicAccess;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.protocol.scan.RangeSet;
@@ -504,11 +505,10 @@ class ConsumerGroupRulesTest {
         String huge = "orders|((a{1000}){1000}){1000}";
         int epoch = h.heartbeat(join("a").setSubscribedTopicRegex("orders")).memberEpoch();
         h.heartbeat(beat("a", epoch));
-        String group = h.group().groupId();
         MemberSubscription stored = new MemberSubscription("", "", "", "", 1000, List.of(), huge, "", Optional.empty());
-        for (ConsumerRecord record : List.of(
-                new ConsumerRecord.Subscribed(group, "a", stored),
-                new ConsumerRecord.RegexResolved(group, huge, List.of("orders")))) {
+        for (GroupRecord record : List.of(
+                h.group().record(RecordTypes.SUBSCRIPTION, "a", stored),
+                h.group().record(RecordTypes.REGEX, huge, List.of("orders")))) {
             h.log.add(record);
             h.core().apply(record);
         }
@@ -652,8 +652,8 @@ class ConsumerGroupRulesTest {
         h.heartbeat(join("a", "orders").setRackId("r1").setInstanceId("i"));
         h.heartbeat(join("b", "orders"));
 
-        DescribedGroup described =
-                h.call((context, reply) -> context.respond(reply, h.protocol.describe(context, GroupHarness.GROUP)));
+        DescribedGroup described = h.call((context, reply) ->
+                context.respond(reply, ServerAssignedProtocol.describe(context, GroupHarness.GROUP)));
 
         assertEquals("Reconciling", described.groupState());
         assertEquals(3, described.groupEpoch());

@@ -204,7 +204,9 @@ class ConsumerGroupSimulationTest {
         for (Client client : clients) {
             Member member = group.member(client.id);
             if (member != null && client.epoch > 0) {
-                assertTrue(member.holds(client.owned), () -> client.id + " has " + client.owned + " not " + member);
+                assertTrue(
+                        member.held().containsAll(client.owned),
+                        () -> client.id + " has " + client.owned + " not " + member);
             }
         }
     }

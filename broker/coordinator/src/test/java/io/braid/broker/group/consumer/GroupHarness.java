@@ -8,10 +8,10 @@ import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.group.ConsumerGroupRecord;
-import io.braid.broker.group.ConsumerProtocol;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.GroupConfig;
 import io.braid.broker.group.GroupCore;
+import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.GroupRequest;
 import io.braid.broker.group.RequestInfo;
@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclOperation;
@@ -48,7 +49,8 @@ public final class GroupHarness {
     public static final String GROUP = "g";
     private static final Placement PLACEMENT = new Placement(0, 0, 0, 1, 1);
 
-    public final ConsumerProtocol protocol;
+    public final ServerAssignedProtocol protocol;
+    private final GroupProtocols protocols;
     public final List<GroupRecord> log = new ArrayList<>();
     public final ArrayDeque<Computation<GroupRequest>> computations = new ArrayDeque<>();
     public ClusterImage image = ClusterImage.EMPTY;
@@ -75,12 +77,10 @@ public final class GroupHarness {
                 usual.inlineCost()));
     }
 
-    public GroupHarness(ConsumerGroupConfig config) {
-        this(new ServerAssignedProtocol(config));
-    }
-
-    public GroupHarness(ConsumerProtocol protocol) {
-        this.protocol = protocol;
+    public GroupHarness(ConsumerGroupConfig config, GroupProtocols.Protocol... others) {
+        this.protocol = new ServerAssignedProtocol(config);
+        this.protocols = new GroupProtocols(
+                Stream.concat(Stream.of(config.protocol()), Stream.of(others)).toList());
         this.core = newCore();
         core.onLoaded(image, nowMs);
     }
@@ -92,14 +92,14 @@ public final class GroupHarness {
     }
 
     public ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request, short version) {
-        return call((context, reply) ->
-                protocol.heartbeat(context, request, new RequestInfo("client", "/127.0.0.1", version), reply));
+        return call((context, reply) -> context.respond(
+                reply, protocol.heartbeat(context, request, new RequestInfo("client", "/127.0.0.1", version))));
     }
 
     /** Sends a heartbeat from a client with restricted topic access. */
     ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request, TopicAccess access) {
         RequestInfo from = new RequestInfo("client", "/127.0.0.1", (short) 1, access);
-        return call((context, reply) -> protocol.heartbeat(context, request, from, reply));
+        return call((context, reply) -> context.respond(reply, protocol.heartbeat(context, request, from)));
     }
 
     /** Processes a request, appends its records, runs computations unless deferred, and returns the response. */
@@ -226,11 +226,11 @@ public final class GroupHarness {
     }
 
     private GroupCore newCore() {
-        return new GroupCore(protocol, config, () -> new Uuid(42, ++ids));
+        return new GroupCore(protocols, config, () -> new Uuid(42, ++ids));
     }
 
     private GroupRecord copy(GroupRecord record) {
-        if (!(record instanceof ConsumerGroupRecord of)) {
+        if (!(record instanceof ConsumerGroupRecord<?> of)) {
             return record;
         }
         ByteWriter key = new ByteWriter();
@@ -241,7 +241,7 @@ public final class GroupHarness {
             of.writeValue(out);
             value = new ByteReader(out.toByteArray());
         }
-        ConsumerGroupRecord read = protocol.read(of.type(), of.groupId(), new ByteReader(key.toByteArray()), value);
+        ConsumerGroupRecord<?> read = protocols.read(of.type(), of.groupId(), new ByteReader(key.toByteArray()), value);
         assertEquals(record, read);
         if (value != null) {
             value.expectEnd();

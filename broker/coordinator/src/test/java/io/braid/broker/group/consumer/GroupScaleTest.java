@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.assignment.PartitionSet;
 import java.lang.management.ManagementFactory;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -37,7 +38,7 @@ class GroupScaleTest {
         int bytes = h.snapshot().stream()
                 .mapToInt(record -> {
                     io.braid.protocol.message.ByteWriter out = new io.braid.protocol.message.ByteWriter();
-                    ((ConsumerRecord) record).writeValue(out);
+                    ((ConsumerGroupRecord<?>) record).writeValue(out);
                     return out.size();
                 })
                 .sum();

@@ -17,7 +17,7 @@ class GroupSettingsTest {
         ClusterImage image =
                 ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.ConfigsChanged((byte) 32, "group", configs)));
 
-        assertThat(GroupSettings.of(image, "group", ConsumerGroupConfig.DEFAULT).sessionTimeoutMs())
+        assertThat(ConsumerGroupConfig.DEFAULT.settingsOf(image, "group").sessionTimeoutMs())
                 .isEqualTo(50_000);
     }
 }

@@ -2,11 +2,11 @@ package io.braid.broker.group.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.GroupHarness;
-import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.protocol.message.ByteWriter;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,9 +22,8 @@ class ShareGroupTest {
     private static final String GROUP = GroupHarness.GROUP;
     private static final int SESSION_MS = 45_000;
 
-    private final GroupHarness core = new GroupHarness(new ShareProtocol(
-            new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT),
-            new ShareGroupConfig(SESSION_MS, 5000, image -> 0, 10)));
+    private final GroupHarness core = new GroupHarness(
+            ConsumerGroupConfig.DEFAULT, new ShareGroupConfig(SESSION_MS, 5000, image -> 0, 10).protocol());
 
     @Test
     void membersShareAPartitionAndSurviveAFailover() {
@@ -87,7 +86,7 @@ class ShareGroupTest {
     void recordsKeepTheirBytes() {
         core.createTopic("jobs", 2);
         send("a", 0, "jobs");
-        assertThat(core.snapshot().stream().map(ShareRecord.class::cast).map(record -> {
+        assertThat(core.snapshot().stream().map(ConsumerGroupRecord.class::cast).map(record -> {
                     ByteWriter out = new ByteWriter();
                     record.writeKey(out);
                     record.writeValue(out);

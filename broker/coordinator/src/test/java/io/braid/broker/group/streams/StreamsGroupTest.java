@@ -9,6 +9,7 @@ import static io.braid.broker.group.streams.StreamsRequests.topology;
 import static io.braid.broker.group.streams.StreamsRequests.wordCount;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.consumer.Requests;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
@@ -251,7 +252,7 @@ class StreamsGroupTest {
                 .setClientTags(List.of(new KeyValue().setKey("k").setValue("v"))));
 
         assertThat(h.core.snapshot().stream()
-                        .map(record -> bytesOf((StreamsRecord) record))
+                        .map(record -> bytesOf((ConsumerGroupRecord<?>) record))
                         .collect(Collectors.joining("\n")))
                 .isEqualTo(
                         """
@@ -265,7 +266,7 @@ class StreamsGroupTest {
                         38 016101610101685001016b017600""");
     }
 
-    private static String bytesOf(StreamsRecord record) {
+    private static String bytesOf(ConsumerGroupRecord<?> record) {
         ByteWriter out = new ByteWriter();
         record.writeKey(out);
         record.writeValue(out);

@@ -4,7 +4,6 @@ import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.ConsumerGroupConfig;
 import io.braid.broker.group.consumer.GroupHarness;
-import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.group.streams.StreamsProtocol.HeartbeatResult;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.Configs;
@@ -22,10 +21,8 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 final class StreamsHarness {
     static final int SESSION_MS = 45_000;
 
-    final StreamsProtocol protocol = new StreamsProtocol(
-            new ServerAssignedProtocol(ConsumerGroupConfig.DEFAULT),
-            new StreamsGroupConfig(SESSION_MS, 5000, image -> 0, 0, 0, 100));
-    final GroupHarness core = new GroupHarness(protocol);
+    final GroupHarness core = new GroupHarness(
+            ConsumerGroupConfig.DEFAULT, new StreamsGroupConfig(SESSION_MS, 5000, image -> 0, 0, 0, 100).protocol());
 
     /** The topics that the last heartbeat asked the handler to create. */
     List<CreatableTopic> toCreate = List.of();
@@ -46,7 +43,7 @@ final class StreamsHarness {
     StreamsGroupHeartbeatResponseData send(StreamsGroupHeartbeatRequestData request) {
         RequestInfo from = new RequestInfo("client", "/127.0.0.1", (short) 0);
         HeartbeatResult result =
-                decide(context -> protocol.streamsHeartbeat(context, CheckedHeartbeat.of(request), from));
+                decide(context -> StreamsProtocol.heartbeat(context, CheckedHeartbeat.of(request), from));
         toCreate = result.topicsToCreate();
         return result.response();
     }

@@ -8,7 +8,7 @@ import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
-import io.braid.broker.coordinator.FutureReply;
+import io.braid.broker.coordinator.Reply;
 import io.braid.broker.queue.core.DeadLetterBatch.Destination;
 import io.braid.broker.queue.store.CarriedQueues;
 import io.braid.broker.queue.store.QueueRecord;
@@ -319,9 +319,9 @@ final class QueueFixture implements QueueIo {
     }
 
     <T> T call(Function<QueueCore, T> operation) {
-        FutureReply<T> reply = new FutureReply<>();
-        commit(core.decide(new QueueRequest<>(operation, reply), image, nowMs));
-        return reply.future().join();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        commit(core.decide(new QueueRequest<>(operation, Reply.completing(result)), image, nowMs));
+        return result.join();
     }
 
     private void commit(Decision<QueueRecord, QueueRequest<?>> decision) {

@@ -8,7 +8,7 @@ import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
-import io.braid.broker.coordinator.FutureReply;
+import io.braid.broker.coordinator.Reply;
 import io.braid.broker.queue.core.QueueFixture.Job;
 import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
@@ -39,6 +39,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -376,9 +377,9 @@ class WideTopicTest {
     }
 
     private <T> T call(Function<QueueCore, T> operation) {
-        FutureReply<T> reply = new FutureReply<>();
-        commit(core.decide(new QueueRequest<>(operation, reply), image, nowMs));
-        return reply.future().join();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        commit(core.decide(new QueueRequest<>(operation, Reply.completing(result)), image, nowMs));
+        return result.join();
     }
 
     private void commit(Decision<QueueRecord, QueueRequest<?>> decision) {
