@@ -218,9 +218,10 @@ public final class ClassicGroup implements Group {
             ClassicMember member = before.get(of.memberId());
             if (member == null) {
                 member = new ClassicMember(of.memberId(), of.instanceId());
-                member.client(of.clientId(), of.clientHost());
-                member.timeouts(of.rebalanceTimeoutMs(), of.sessionTimeoutMs());
-                member.protocols(List.of(new ClassicMember.Protocol(record.protocol(), of.metadata())));
+                List<ClassicMember.Protocol> protocols =
+                        List.of(new ClassicMember.Protocol(record.protocol(), of.metadata()));
+                member.update(
+                        of.clientId(), of.clientHost(), of.rebalanceTimeoutMs(), of.sessionTimeoutMs(), protocols);
             }
             member.assignment(of.assignment());
             put(member);

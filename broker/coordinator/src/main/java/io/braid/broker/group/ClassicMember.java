@@ -105,17 +105,12 @@ public final class ClassicMember {
         return assignment;
     }
 
-    void client(String id, String host) {
+    /** Stores the settings with which the member has joined. */
+    void update(String id, String host, int rebalanceMs, int sessionMs, List<Protocol> supported) {
         clientId = id;
         clientHost = host;
-    }
-
-    void timeouts(int rebalanceMs, int sessionMs) {
         rebalanceTimeoutMs = rebalanceMs;
         sessionTimeoutMs = sessionMs;
-    }
-
-    void protocols(List<Protocol> supported) {
         protocols = List.copyOf(supported);
     }
 

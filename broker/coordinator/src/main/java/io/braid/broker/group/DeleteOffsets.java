@@ -1,6 +1,5 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Reply;
 import io.braid.image.TopicImage;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -13,34 +12,24 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResp
 import org.apache.kafka.common.protocol.Errors;
 
 /** Processes OffsetDelete (KIP-496): deletes committed and pending offsets of topics to which no member subscribes. */
-final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDeleteResponseData> {
-    private final Predicate<String> mayRead;
+record DeleteOffsets(OffsetDeleteRequestData request, Predicate<String> mayRead) {
 
-    DeleteOffsets(OffsetDeleteRequestData request, Predicate<String> mayRead, Reply<OffsetDeleteResponseData> reply) {
-        super(request.groupId(), request, reply);
-        this.mayRead = mayRead;
-    }
-
-    @Override
-    public void decide(DecisionContext context) {
-        Optional<Group> group = context.group(groupId());
+    OffsetDeleteResponseData decide(DecisionContext context) {
+        Optional<Group> group = context.group(request.groupId());
         OffsetDeleteResponseData response = new OffsetDeleteResponseData();
-        if (groupId().isEmpty()) {
-            context.respond(reply(), response.setErrorCode(Errors.INVALID_GROUP_ID.code()));
-            return;
+        if (request.groupId().isEmpty()) {
+            return response.setErrorCode(Errors.INVALID_GROUP_ID.code());
         }
-        boolean exists = context.exists(groupId()) || context.hasPendingOffsets(groupId());
+        boolean exists = context.exists(request.groupId()) || context.hasPendingOffsets(request.groupId());
         if (!exists || group.filter(Group::usesQueues).isPresent()) {
-            context.respond(reply(), response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()));
-            return;
+            return response.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
         }
         boolean foreign =
                 group.isPresent() && !group.get().isEmpty() && !group.get().knowsSubscriptions();
         if (foreign) {
-            context.respond(reply(), response.setErrorCode(Errors.NON_EMPTY_GROUP.code()));
-            return;
+            return response.setErrorCode(Errors.NON_EMPTY_GROUP.code());
         }
-        for (OffsetDeleteRequestTopic requested : request().topics()) {
+        for (OffsetDeleteRequestTopic requested : request.topics()) {
             Optional<TopicImage> topic = context.image().topic(requested.name());
             OffsetDeleteResponseTopic result = new OffsetDeleteResponseTopic().setName(requested.name());
             for (OffsetDeleteRequestPartition partition : requested.partitions()) {
@@ -49,7 +38,7 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
                     remove(context, topic.get(), partition.partitionIndex());
                     context.state()
                             .addedPartitions()
-                            .forget(context, groupId(), topic.get().id());
+                            .forget(context, request.groupId(), topic.get().id());
                 }
                 result.partitions()
                         .add(new OffsetDeleteResponsePartition()
@@ -58,7 +47,7 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
             }
             response.topics().add(result);
         }
-        context.respond(reply(), response);
+        return response;
     }
 
     private Errors check(Optional<Group> group, String name, Optional<TopicImage> topic, int partition) {
@@ -74,10 +63,13 @@ final class DeleteOffsets extends GroupCall<OffsetDeleteRequestData, OffsetDelet
     }
 
     private void remove(DecisionContext context, TopicImage topic, int partition) {
-        context.state().pending().tombstones(groupId(), topic, partition).forEach(context::write);
-        GroupOffsets offsets = context.state().offsets(groupId());
+        context.state()
+                .pending()
+                .tombstones(request.groupId(), topic, partition)
+                .forEach(context::write);
+        GroupOffsets offsets = context.state().offsets(request.groupId());
         if (offsets != null && offsets.has(topic.name(), topic.id(), partition)) {
-            context.write(new OffsetRemoved(groupId(), topic.name(), topic.id(), partition));
+            context.write(new OffsetRemoved(request.groupId(), topic.name(), topic.id(), partition));
         }
     }
 }

@@ -1,13 +1,12 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Reply;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Processes DescribeGroups for one classic group, or for a group that has only offsets. */
-final class DescribeGroup extends GroupCall<String, DescribedGroup> {
+record DescribeGroup(String groupId, short version) {
     /**
      * The first version that returns an error for an unknown group (KIP-1043). Earlier versions report the state Dead.
      */
@@ -15,27 +14,19 @@ final class DescribeGroup extends GroupCall<String, DescribedGroup> {
 
     private static final String DEAD = "Dead";
 
-    private final short version;
-
-    DescribeGroup(String groupId, short version, Reply<DescribedGroup> reply) {
-        super(groupId, groupId, reply);
-        this.version = version;
-    }
-
-    @Override
-    public void decide(DecisionContext context) {
-        Optional<Group> group = context.group(groupId());
-        DescribedGroup response = new DescribedGroup().setGroupId(groupId());
+    DescribedGroup decide(DecisionContext context) {
+        Optional<Group> group = context.group(groupId);
+        DescribedGroup response = new DescribedGroup().setGroupId(groupId);
         if (group.isPresent() && group.get() instanceof ClassicGroup classic) {
             describe(classic, response);
         } else if (group.isPresent()) {
-            notFound(response, "Group " + groupId() + " is not a classic group.");
-        } else if (context.state().offsets(groupId()) != null) {
+            notFound(response, "Group " + groupId + " is not a classic group.");
+        } else if (context.state().offsets(groupId) != null) {
             response.setGroupState(ClassicState.EMPTY.protocolName());
         } else {
-            notFound(response, "Group " + groupId() + " not found.");
+            notFound(response, "Group " + groupId + " not found.");
         }
-        context.respond(reply(), response);
+        return response;
     }
 
     private void notFound(DescribedGroup response, String message) {

@@ -19,8 +19,6 @@ public record GroupConfig(
         long offsetsRetentionMs,
         long offsetsCheckIntervalMs,
         int maxOffsetMetadataLength) {
-    public static final GroupConfig DEFAULT =
-            new GroupConfig(6000, 1_800_000, 3000, Integer.MAX_VALUE, 7L * 24 * 60 * 60_000, 600_000, 4096);
 
     /** Returns whether an offset's metadata, which may be null, exceeds the limit. */
     boolean isMetadataTooLarge(String metadata) {

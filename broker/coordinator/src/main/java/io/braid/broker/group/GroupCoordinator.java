@@ -99,11 +99,11 @@ public final class GroupCoordinator {
     }
 
     public CompletableFuture<HeartbeatResponseData> heartbeat(HeartbeatRequestData request) {
-        return partitions.call(reply -> new Heartbeat(request, reply));
+        return decide(request.groupId(), new Heartbeat(request)::decide);
     }
 
-    public CompletableFuture<LeaveGroupResponseData> leave(LeaveGroupRequestData request, RequestInfo from) {
-        return partitions.call(reply -> new LeaveGroup(request, from, reply));
+    public CompletableFuture<LeaveGroupResponseData> leave(LeaveGroupRequestData request, short version) {
+        return decide(request.groupId(), new LeaveGroup(request, version)::decide);
     }
 
     /** Runs a decision on the thread of a group's partition, and returns its result once its records are committed. */
@@ -206,7 +206,7 @@ public final class GroupCoordinator {
      */
     public CompletableFuture<OffsetDeleteResponseData> deleteOffsets(
             OffsetDeleteRequestData request, Predicate<String> mayRead) {
-        return partitions.call(reply -> new DeleteOffsets(request, mayRead, reply));
+        return decide(request.groupId(), new DeleteOffsets(request, mayRead)::decide);
     }
 
     /**
@@ -287,7 +287,7 @@ public final class GroupCoordinator {
     }
 
     public CompletableFuture<DescribedGroup> describe(String groupId, short version) {
-        return partitions.call(reply -> new DescribeGroup(groupId, version, reply));
+        return decide(groupId, new DescribeGroup(groupId, version)::decide);
     }
 
     public CompletableFuture<DeletableGroupResult> delete(String groupId) {

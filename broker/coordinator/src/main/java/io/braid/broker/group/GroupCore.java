@@ -2,7 +2,6 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.CoordinatorCore;
-import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
@@ -37,10 +36,6 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     private final GroupCheckpoints checkpoints;
     private final IntConsumer rebalances;
     private long lastMs;
-
-    public GroupCore(GroupProtocols protocols, GroupConfig config, IdGenerator ids) {
-        this(protocols, config, ids, CoordinatorMemory.unlimited().open(), OffsetStore.heapOnly(), count -> {});
-    }
 
     /** @param rebalances receives the number of rebalances that a step completed, if any, for metrics */
     GroupCore(

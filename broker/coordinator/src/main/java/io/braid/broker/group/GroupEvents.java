@@ -4,16 +4,6 @@ import io.braid.broker.coordinator.CoordinatorEvents;
 
 /** Receives the metrics events of the group coordinator. Thread-safe. */
 public interface GroupEvents extends CoordinatorEvents {
-    GroupEvents NONE = new GroupEvents() {
-        @Override
-        public void committed(int offsets, long nanos) {}
-
-        @Override
-        public void rebalanced(int count) {}
-
-        @Override
-        public void loaded(long records, long millis) {}
-    };
 
     /** Called when an OffsetCommit completes, {@code nanos} after it arrived. */
     void committed(int offsets, long nanos);

@@ -79,27 +79,23 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
         if (record instanceof OffsetCommitted committed) {
             resumePoints.onOffsetChanged(
                     committed.groupId(), committed.topic(), committed.topicId(), committed.partition(), memberId);
-            GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets(id, store));
-            if (journal.isOpen() && !repeats(entry, committed)) {
-                journal.add(new Change(committed.groupId(), committed.topic(), committed.partition()));
-            }
-            long before = entry.bytes();
-            offsetCount += entry.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
-            memory.add(committed.groupId(), entry.bytes() - before);
+            changeOffsets(committed.groupId(), entry -> {
+                if (journal.isOpen() && !repeats(entry, committed)) {
+                    journal.add(new Change(committed.groupId(), committed.topic(), committed.partition()));
+                }
+                offsetCount +=
+                        entry.put(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
+            });
         } else if (record instanceof OffsetRemoved removed) {
             resumePoints.onOffsetChanged(
                     removed.groupId(), removed.topic(), removed.topicId(), removed.partition(), "");
             if (journal.isOpen()) {
                 journal.add(new Change(removed.groupId(), removed.topic(), removed.partition()));
             }
-            GroupOffsets entry = offsets.get(removed.groupId());
-            if (entry != null) {
-                long before = entry.bytes();
-                offsetCount -= entry.remove(removed.topic(), removed.partition()) ? 1 : 0;
-                memory.add(removed.groupId(), entry.bytes() - before);
-                if (entry.isEmpty()) {
-                    offsets.remove(removed.groupId());
-                }
+            if (offsets.containsKey(removed.groupId())) {
+                changeOffsets(
+                        removed.groupId(),
+                        entry -> offsetCount -= entry.remove(removed.topic(), removed.partition()) ? 1 : 0);
             }
         } else if (record instanceof OffsetPending added) {
             pending.apply(added, memberId);
@@ -138,11 +134,10 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     /** Applies a record from a checkpoint. Its offsets were indexed, and remain so even if they exceed the limit. */
     void restore(GroupRecord record) {
         if (record instanceof OffsetCommitted committed) {
-            GroupOffsets entry = offsets.computeIfAbsent(committed.groupId(), id -> new GroupOffsets(id, store));
-            long before = entry.bytes();
-            offsetCount +=
-                    entry.index(committed.topic(), committed.topicId(), committed.partition(), committed.offset());
-            memory.add(committed.groupId(), entry.bytes() - before);
+            changeOffsets(
+                    committed.groupId(),
+                    entry -> offsetCount += entry.index(
+                            committed.topic(), committed.topicId(), committed.partition(), committed.offset()));
         } else {
             apply(record);
         }
@@ -152,35 +147,35 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     void restore(OffsetCheckpoint.Topic topic) {
         StoredOffsets restored = new StoredOffsets(topic.groupId(), topic.name(), topic.topicId(), store);
         topic.pages().forEach(restored::restore);
-        GroupOffsets entry = offsets.computeIfAbsent(topic.groupId(), id -> new GroupOffsets(id, store));
-        long before = entry.bytes();
-        entry.add(restored);
+        changeOffsets(topic.groupId(), entry -> entry.add(restored));
         offsetCount += restored.size();
-        memory.add(topic.groupId(), entry.bytes() - before);
     }
 
     /** Adds an overflow from a checkpoint, after the group's other offsets. */
     void restore(OffsetCheckpoint.Overflow saved) {
         OverflowOffsets overflow = store.addOverflow(saved.groupId(), saved.id(), saved.size());
         overflow.setBounds(saved.bounds());
-        GroupOffsets entry = offsets.computeIfAbsent(saved.groupId(), id -> new GroupOffsets(id, store));
-        long before = entry.bytes();
-        entry.startOverflow(overflow);
-        memory.add(saved.groupId(), entry.bytes() - before);
+        changeOffsets(saved.groupId(), entry -> entry.startOverflow(overflow));
     }
 
     /** Discards an overflow, and moves all its remaining offsets to the group's index. No offset changes. */
     void endOverflow(OverflowOffsets overflow, List<OffsetCommitted> remaining) {
-        GroupOffsets entry = offsets.get(overflow.groupId());
+        changeOffsets(overflow.groupId(), entry -> {
+            remaining.forEach(moved -> overflow.remove(moved.topic(), moved.partition()));
+            entry.endOverflow();
+            remaining.forEach(moved ->
+                    offsetCount += entry.put(moved.topic(), moved.topicId(), moved.partition(), moved.offset()));
+        });
+    }
+
+    /** Applies a change to a group's offsets, and reports their new size. Only groups with offsets keep an entry. */
+    private void changeOffsets(String groupId, Consumer<GroupOffsets> change) {
+        GroupOffsets entry = offsets.computeIfAbsent(groupId, id -> new GroupOffsets(id, store));
         long before = entry.bytes();
-        remaining.forEach(moved -> overflow.remove(moved.topic(), moved.partition()));
-        entry.endOverflow();
-        for (OffsetCommitted moved : remaining) {
-            offsetCount += entry.put(moved.topic(), moved.topicId(), moved.partition(), moved.offset());
-        }
-        memory.add(overflow.groupId(), entry.bytes() - before);
+        change.accept(entry);
+        memory.add(groupId, entry.bytes() - before);
         if (entry.isEmpty()) {
-            offsets.remove(overflow.groupId());
+            offsets.remove(groupId);
         }
     }
 

@@ -26,7 +26,8 @@ import java.util.concurrent.RejectedExecutionException;
  * leader. Groups with many offsets get the latest results of the {@link LagSweeper} instead. If a partition has no leader
  * or its leader does not respond, the topic's lag is omitted rather than underreported.
  */
-final class GroupStatsCollector {
+record GroupStatsCollector(
+        CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions, LagSweeper sweeper, Executor readers) {
     /** The number of offsets that are read immediately, per partition of the offsets topic. */
     private static final int IMMEDIATE_OFFSETS = 2000;
 
@@ -35,19 +36,6 @@ final class GroupStatsCollector {
         Optional<Long> lag(PartitionEnd[] ends) {
             return committed.lag(index -> ends[firstEnd + index]);
         }
-    }
-
-    private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
-    private final LagSweeper sweeper;
-    private final Executor readers;
-
-    GroupStatsCollector(
-            CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions,
-            LagSweeper sweeper,
-            Executor readers) {
-        this.readers = readers;
-        this.sweeper = sweeper;
-        this.partitions = partitions;
     }
 
     /** Completes on any thread. Fails while a partition is loading. */

@@ -1,39 +1,34 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Reply;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Processes a classic Heartbeat: renews the session and notifies the member of a rebalance. */
-final class Heartbeat extends GroupCall<HeartbeatRequestData, HeartbeatResponseData> {
-    Heartbeat(HeartbeatRequestData request, Reply<HeartbeatResponseData> reply) {
-        super(request.groupId(), request, reply);
-    }
+record Heartbeat(HeartbeatRequestData request) {
 
-    @Override
-    public void decide(DecisionContext context) {
-        Group known = context.group(groupId()).orElse(null);
+    HeartbeatResponseData decide(DecisionContext context) {
+        Group known = context.group(request.groupId()).orElse(null);
         Errors error = Errors.UNKNOWN_MEMBER_ID;
         if (known instanceof ConsumerGroup other) {
-            error = other.classicHeartbeat(context, request());
-        } else if (groupId().isEmpty()) {
+            error = other.classicHeartbeat(context, request);
+        } else if (request.groupId().isEmpty()) {
             error = Errors.INVALID_GROUP_ID;
         } else if (known instanceof ClassicGroup group) {
             error = beat(context, group);
         }
-        context.respond(reply(), new HeartbeatResponseData().setErrorCode(error.code()));
+        return new HeartbeatResponseData().setErrorCode(error.code());
     }
 
     private Errors beat(DecisionContext context, ClassicGroup group) {
-        Errors error = group.checkMember(request().memberId(), request().groupInstanceId());
+        Errors error = group.checkMember(request.memberId(), request.groupInstanceId());
         if (error != Errors.NONE) {
             return error;
         }
-        if (request().generationId() != group.generation()) {
+        if (request.generationId() != group.generation()) {
             return Errors.ILLEGAL_GENERATION;
         }
-        group.renewSession(group.member(request().memberId()).orElseThrow(), context.nowMs());
+        group.renewSession(group.member(request.memberId()).orElseThrow(), context.nowMs());
         if (group.unassigned().check(context)) {
             group.rebalance().prepare(context);
         }

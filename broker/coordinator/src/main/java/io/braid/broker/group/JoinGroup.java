@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.message.JoinGroupRequestData;
-import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -24,11 +23,13 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
 
     private final RequestInfo from;
     private final GroupConfig config;
+    private final List<ClassicMember.Protocol> protocols;
 
     JoinGroup(JoinGroupRequestData request, RequestInfo from, GroupConfig config, Reply<JoinGroupResponseData> reply) {
         super(request.groupId(), request, reply);
         this.from = from;
         this.config = config;
+        this.protocols = ClassicMember.protocolsOf(request.protocols());
     }
 
     @Override
@@ -150,8 +151,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     private void rejoin(DecisionContext context, ClassicGroup group, ClassicMember member) {
-        boolean same =
-                member.protocols().equals(ClassicMember.protocolsOf(request().protocols()));
+        boolean same = member.protocols().equals(protocols);
         boolean noRebalance = (group.state() == ClassicState.COMPLETING && same)
                 || (group.state() == ClassicState.STABLE
                         && same
@@ -171,9 +171,13 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
         group.rebalance().prepare(context);
     }
 
+    /** Returns the member that the request names, by its member id or its instance id. */
+    private Optional<ClassicMember> known(ClassicGroup group) {
+        return group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
+    }
+
     private boolean hasRoom(ClassicGroup group) {
-        Optional<ClassicMember> known =
-                group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
+        Optional<ClassicMember> known = known(group);
         if (group.state() == ClassicState.PREPARING) {
             // Members that have not rejoined may be dead, so they do not count toward the limit.
             return known.filter(ClassicMember::isJoining).isPresent()
@@ -183,16 +187,10 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
     }
 
     private boolean hasMemory(DecisionContext context, ClassicGroup group, boolean newGroup) {
-        Optional<ClassicMember> known =
-                group.member(request().memberId()).or(() -> group.memberOfInstance(instanceId()));
+        Optional<ClassicMember> known = known(group);
         String memberId = known.map(ClassicMember::memberId)
                 .orElseGet(() -> instanceId().isEmpty() ? from.clientId() : instanceId());
-        long moreBytes = ClassicMember.bytesOf(
-                memberId,
-                instanceId(),
-                from.clientId(),
-                from.clientHost(),
-                ClassicMember.protocolsOf(request().protocols()));
+        long moreBytes = ClassicMember.bytesOf(memberId, instanceId(), from.clientId(), from.clientHost(), protocols);
         if (known.isPresent()) {
             return context.admits(
                     groupId(), from.user(), moreBytes - known.get().bytes(), Growth.EXISTING);
@@ -205,7 +203,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
 
     /** Returns whether the joining member shares a protocol with all other members. */
     private boolean supportsProtocols(ClassicGroup group) {
-        if (request().protocolType().isEmpty() || request().protocols().isEmpty()) {
+        if (request().protocolType().isEmpty() || protocols.isEmpty()) {
             return false;
         }
         List<ClassicMember> others = group.members().stream()
@@ -217,19 +215,15 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                     || group.protocolType().equals(request().protocolType());
         }
         return group.protocolType().equals(request().protocolType())
-                && request().protocols().stream()
-                        .map(JoinGroupRequestProtocol::name)
-                        .anyMatch(name -> others.stream()
-                                .allMatch(member -> member.metadata(name).isPresent()));
+                && protocols.stream().map(ClassicMember.Protocol::name).anyMatch(name -> others.stream()
+                        .allMatch(member -> member.metadata(name).isPresent()));
     }
 
     private void updateMember(ClassicMember member) {
-        int rebalanceMs = request().rebalanceTimeoutMs();
-        member.client(from.clientId(), from.clientHost());
-        member.timeouts(
-                rebalanceMs < 0 ? request().sessionTimeoutMs() : rebalanceMs,
-                request().sessionTimeoutMs());
-        member.protocols(ClassicMember.protocolsOf(request().protocols()));
+        int sessionMs = request().sessionTimeoutMs();
+        int rebalanceMs =
+                request().rebalanceTimeoutMs() < 0 ? sessionMs : request().rebalanceTimeoutMs();
+        member.update(from.clientId(), from.clientHost(), rebalanceMs, sessionMs, protocols);
     }
 
     private String instanceId() {

@@ -1,6 +1,5 @@
 package io.braid.broker.group;
 
-import io.braid.broker.coordinator.Reply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,44 +14,31 @@ import org.apache.kafka.common.protocol.Errors;
  * Processes LeaveGroup: members leave, or an administrator removes them. The instance id is enough to identify a static
  * member (KIP-345, KIP-800).
  */
-final class LeaveGroup extends GroupCall<LeaveGroupRequestData, LeaveGroupResponseData> {
+record LeaveGroup(LeaveGroupRequestData request, short version) {
     /** The first version in which a request lists several members. */
     private static final int BATCHED_VERSION = 3;
 
-    private final RequestInfo from;
-
-    LeaveGroup(LeaveGroupRequestData request, RequestInfo from, Reply<LeaveGroupResponseData> reply) {
-        super(request.groupId(), request, reply);
-        this.from = from;
-    }
-
-    @Override
-    public void decide(DecisionContext context) {
-        if (groupId().isEmpty()) {
-            context.respond(reply(), new LeaveGroupResponseData().setErrorCode(Errors.INVALID_GROUP_ID.code()));
-            return;
+    LeaveGroupResponseData decide(DecisionContext context) {
+        if (request.groupId().isEmpty()) {
+            return new LeaveGroupResponseData().setErrorCode(Errors.INVALID_GROUP_ID.code());
         }
-        List<MemberIdentity> leaving = from.version() >= BATCHED_VERSION
-                ? request().members()
-                : List.of(new MemberIdentity().setMemberId(request().memberId()));
+        List<MemberIdentity> leaving = version >= BATCHED_VERSION
+                ? request.members()
+                : List.of(new MemberIdentity().setMemberId(request.memberId()));
         List<MemberResponse> results = new ArrayList<>();
         for (MemberIdentity member : leaving) {
             results.add(new MemberResponse()
                     .setMemberId(member.memberId())
                     .setGroupInstanceId(member.groupInstanceId())
-                    .setErrorCode(
-                            leave(context, context.group(groupId()), member).code()));
+                    .setErrorCode(leave(context, member).code()));
         }
-        LeaveGroupResponseData response = new LeaveGroupResponseData();
-        if (from.version() >= BATCHED_VERSION) {
-            response.setMembers(results);
-        } else {
-            response.setErrorCode(results.get(0).errorCode());
-        }
-        context.respond(reply(), response);
+        return version >= BATCHED_VERSION
+                ? new LeaveGroupResponseData().setMembers(results)
+                : new LeaveGroupResponseData().setErrorCode(results.get(0).errorCode());
     }
 
-    private Errors leave(DecisionContext context, Optional<Group> known, MemberIdentity member) {
+    private Errors leave(DecisionContext context, MemberIdentity member) {
+        Optional<Group> known = context.group(request.groupId());
         if (known.isEmpty()) {
             return Errors.UNKNOWN_MEMBER_ID;
         }

@@ -110,16 +110,13 @@ final class OffsetChanges {
         return newer;
     }
 
-    /** Returns the values as entries of a run. */
+    /** Returns the values as entries of a run. The keys of pages precede those of overflows. */
     StateSource sorted() {
-        return OverflowValue.concat(sortedPages(), overflow);
-    }
-
-    private StateSource sortedPages() {
         long[] keys = new long[values.size()];
         int[] count = {0};
         values.forEachLong((key, offset) -> keys[count[0]++] = key);
         Arrays.sort(keys);
+        StateSource ofOverflows = OverflowValue.source(overflow);
 
         return new StateSource() {
             private final StateKey key = new StateKey();
@@ -127,9 +124,9 @@ final class OffsetChanges {
             private int index = -1;
 
             @Override
-            public boolean next() {
+            public boolean next() throws IOException {
                 if (++index >= keys.length) {
-                    return false;
+                    return ofOverflows.next();
                 }
                 encodeKey(keys[index], key);
                 return true;
@@ -137,12 +134,12 @@ final class OffsetChanges {
 
             @Override
             public StateKey key() {
-                return key;
+                return index < keys.length ? key : ofOverflows.key();
             }
 
             @Override
             public StateValue value() {
-                return encode(values.get(keys[index]), value.clear());
+                return index < keys.length ? encode(values.get(keys[index]), value.clear()) : ofOverflows.value();
             }
         };
     }

@@ -78,14 +78,6 @@ final class OffsetStore {
         this.files = files;
     }
 
-    /** Creates a store that is never used, because all offsets stay on the heap. */
-    static OffsetStore heapOnly() {
-        OffsetStorage.Limits never =
-                new OffsetStorage.Limits(0, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
-        return new OffsetStore(
-                new OffsetStorage(MemoryOffsetFiles.ofNode(), new StateBudget(0), never), new MemoryOffsetFiles());
-    }
-
     OffsetStorage storage() {
         return storage;
     }

@@ -3,7 +3,6 @@ package io.braid.broker.group;
 import io.braid.log.state.StateKey;
 import io.braid.log.state.StateSource;
 import io.braid.log.state.StateValue;
-import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.SortedMap;
@@ -48,30 +47,6 @@ final class OverflowValue {
     static CommittedOffset offset(byte[] value, Uuid topicId) {
         StateValue in = new StateValue().wrap(value, 0, value.length);
         return exists(value) && topicId.equals(new Uuid(in.get(), in.get())) ? OffsetChanges.decode(in) : null;
-    }
-
-    /** Returns the entries of {@code lower}, whose keys must all be lower, and then {@code values}. */
-    static StateSource concat(StateSource lower, SortedMap<OverflowKey, byte[]> values) {
-        StateSource upper = source(values);
-        return new StateSource() {
-            private boolean inLower = true;
-
-            @Override
-            public boolean next() throws IOException {
-                inLower = inLower && lower.next();
-                return inLower || upper.next();
-            }
-
-            @Override
-            public StateKey key() {
-                return (inLower ? lower : upper).key();
-            }
-
-            @Override
-            public StateValue value() {
-                return (inLower ? lower : upper).value();
-            }
-        };
     }
 
     /** Returns the values as entries of a run. */

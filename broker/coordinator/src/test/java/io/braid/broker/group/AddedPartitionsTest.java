@@ -183,7 +183,8 @@ class AddedPartitionsTest {
                 .add(new OffsetDeleteRequestData.OffsetDeleteRequestTopic()
                         .setName("reset")
                         .setPartitions(List.of(new OffsetDeleteRequestData.OffsetDeleteRequestPartition())));
-        driver.<OffsetDeleteResponseData>submit(reply -> new DeleteOffsets(request, topic -> true, reply));
+        driver.<OffsetDeleteResponseData>submit(
+                reply -> GroupCall.of(request.groupId(), new DeleteOffsets(request, topic -> true)::decide, reply));
         driver.restart();
         subscribe("", "old", "new", "reset");
 

@@ -108,7 +108,7 @@ class ClassicGroupTest {
 
     @Test
     void initialRebalanceDelayRepeatsWhileMembersArrive_KIP134() {
-        CoreDriver slow = new CoreDriver(GroupConfig.DEFAULT);
+        CoreDriver slow = new CoreDriver(TestGroups.DEFAULT_CONFIG);
         Sent<JoinGroupResponseData> one = slow.join("g", "");
         slow.advance(2999);
         Sent<JoinGroupResponseData> two = slow.join("g", "");
@@ -121,7 +121,7 @@ class ClassicGroupTest {
 
     @Test
     void initialRebalanceDelayIsCappedByRebalanceTimeout_KIP134() {
-        CoreDriver slow = new CoreDriver(GroupConfig.DEFAULT);
+        CoreDriver slow = new CoreDriver(TestGroups.DEFAULT_CONFIG);
         Sent<JoinGroupResponseData> first =
                 slow.join(joinRequest("g", "", "range").setRebalanceTimeoutMs(7000), 3);
         for (int i = 0; i < 7; i++) {

@@ -370,16 +370,11 @@ class CoordinatorPartitionTest {
                 log,
                 memory,
                 account -> new GroupCore(
-                        CoreDriver.PROTOCOLS,
-                        in.config,
-                        Uuid::randomUuid,
-                        account,
-                        OffsetStore.heapOnly(),
-                        count -> {}),
+                        CoreDriver.PROTOCOLS, in.config, Uuid::randomUuid, account, TestGroups.heapOnly(), count -> {}),
                 new RecordCodec(CoreDriver.PROTOCOLS, in::image),
                 in::image,
                 Workers.of(Runnable::run),
-                GroupEvents.NONE);
+                (records, millis) -> {});
     }
 
     private void load() {

@@ -175,7 +175,7 @@ final class CoreDriver {
 
     GroupCore newCore(CoordinatorMemory in) {
         return new GroupCore(
-                PROTOCOLS, config, () -> new Uuid(0, ++ids), in.open(), OffsetStore.heapOnly(), count -> {});
+                PROTOCOLS, config, () -> new Uuid(0, ++ids), in.open(), TestGroups.heapOnly(), count -> {});
     }
 
     // ---- requests
@@ -245,7 +245,7 @@ final class CoreDriver {
                 .setGenerationId(generation)
                 .setMemberId(memberId);
         return Errors.forCode(submit((Reply<org.apache.kafka.common.message.HeartbeatResponseData> reply) ->
-                        new Heartbeat(request, reply))
+                        GroupCall.of(request.groupId(), new Heartbeat(request)::decide, reply))
                 .response
                 .errorCode());
     }
@@ -253,7 +253,9 @@ final class CoreDriver {
     LeaveGroupResponseData leave(String group, MemberIdentity... members) {
         LeaveGroupRequestData request =
                 new LeaveGroupRequestData().setGroupId(group).setMembers(List.of(members));
-        return submit((Reply<LeaveGroupResponseData> reply) -> new LeaveGroup(request, from(5), reply)).response;
+        return submit((Reply<LeaveGroupResponseData> reply) ->
+                        GroupCall.of(request.groupId(), new LeaveGroup(request, (short) 5)::decide, reply))
+                .response;
     }
 
     GroupRequest consumerHeartbeat(

@@ -399,7 +399,8 @@ class GroupMemoryTest {
                 .add(new OffsetDeleteRequestTopic()
                         .setName("t")
                         .setPartitions(List.of(new OffsetDeleteRequestPartition().setPartitionIndex(partition))));
-        driver.submit((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, topic -> true, reply));
+        driver.submit((Reply<OffsetDeleteResponseData> reply) ->
+                GroupCall.of(request.groupId(), new DeleteOffsets(request, topic -> true)::decide, reply));
     }
 
     private ConsumerGroupHeartbeatResponseData heartbeat(ConsumerGroupHeartbeatRequestData request) {

@@ -237,7 +237,9 @@ class MigrationSimulationTest {
                         .setGroupId(GroupHarness.GROUP)
                         .setMemberId(id)
                         .setGenerationId(epoch);
-                HeartbeatResponseData beat = h.call((context, reply) -> new Heartbeat(request, reply).decide(context));
+                HeartbeatResponseData beat = h.call(
+                        (context, reply) -> GroupCall.of(request.groupId(), new Heartbeat(request)::decide, reply)
+                                .decide(context));
                 onError(Errors.forCode(beat.errorCode()));
             }
         }
@@ -373,8 +375,9 @@ class MigrationSimulationTest {
             LeaveGroupRequestData request = new LeaveGroupRequestData()
                     .setGroupId(GroupHarness.GROUP)
                     .setMembers(List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(id)));
-            LeaveGroupResponseData left =
-                    h.call((context, reply) -> new LeaveGroup(request, from(5), reply).decide(context));
+            LeaveGroupResponseData left = h.call((context, reply) -> GroupCall.of(
+                            request.groupId(), new LeaveGroup(request, (short) 5)::decide, reply)
+                    .decide(context));
             assertEquals(1, left.members().size());
         }
 

@@ -272,8 +272,9 @@ class MigrationTest {
         for (String id : ids) {
             request.members().add(new LeaveGroupRequestData.MemberIdentity().setMemberId(id));
         }
-        LeaveGroupResponseData left =
-                h.call((context, reply) -> new LeaveGroup(request, from((short) 5), reply).decide(context));
+        LeaveGroupResponseData left = h.call(
+                (context, reply) -> GroupCall.of(request.groupId(), new LeaveGroup(request, (short) 5)::decide, reply)
+                        .decide(context));
         return left.members().stream().map(m -> Errors.forCode(m.errorCode())).toList();
     }
 
@@ -368,7 +369,9 @@ class MigrationTest {
                     .setMemberId(id)
                     .setGroupInstanceId(instance)
                     .setGenerationId(generation);
-            HeartbeatResponseData beat = h.call((context, reply) -> new Heartbeat(request, reply).decide(context));
+            HeartbeatResponseData beat =
+                    h.call((context, reply) -> GroupCall.of(request.groupId(), new Heartbeat(request)::decide, reply)
+                            .decide(context));
             return Errors.forCode(beat.errorCode());
         }
 

@@ -349,7 +349,8 @@ class OffsetsTest {
         }
         OffsetDeleteRequestData request =
                 new OffsetDeleteRequestData().setGroupId(group).setTopics(requested);
-        return driver.submit((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, t -> true, reply))
+        return driver.submit((Reply<OffsetDeleteResponseData> reply) ->
+                        GroupCall.of(request.groupId(), new DeleteOffsets(request, t -> true)::decide, reply))
                 .response;
     }
 
@@ -360,7 +361,8 @@ class OffsetsTest {
     }
 
     private DescribedGroup describe(String group, int version) {
-        return driver.submit((Reply<DescribedGroup> reply) -> new DescribeGroup(group, (short) version, reply))
+        return driver.submit((Reply<DescribedGroup> reply) ->
+                        GroupCall.of(group, new DescribeGroup(group, (short) version)::decide, reply))
                 .response;
     }
 

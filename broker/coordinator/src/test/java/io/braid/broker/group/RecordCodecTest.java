@@ -32,7 +32,7 @@ class RecordCodecTest {
     private static final ClassicGroupChanged GROUP =
             new ClassicGroupChanged("g", 5, "consumer", "range", "m", 1, List.of(MEMBER));
 
-    private final CoreDriver world = new CoreDriver(GroupConfig.DEFAULT, MetadataVersion.SHARD_MOVES);
+    private final CoreDriver world = new CoreDriver(TestGroups.DEFAULT_CONFIG, MetadataVersion.SHARD_MOVES);
     private final Uuid topic = world.createTopic("t", 400);
     private final RecordCodec codec = new RecordCodec(CoreDriver.PROTOCOLS, world::image);
 

@@ -202,7 +202,7 @@ class ResumePointsTest {
 
     @Test
     void storedOffsetsAreReportedByPage() {
-        StoredOffsets offsets = new StoredOffsets("g", "t", topicId, OffsetStore.heapOnly());
+        StoredOffsets offsets = new StoredOffsets("g", "t", topicId, TestGroups.heapOnly());
         offsets.put(5000, new CommittedOffset(1, -1, "", 0, CommittedOffset.NO_EXPIRY));
 
         assertThat(offsets.occupied(ALL)).isEqualTo(range(4096, 8192));

@@ -661,6 +661,6 @@ class StoredOffsetsTest {
                         .setPartitions(IntStream.of(partitions)
                                 .mapToObj(partition -> new OffsetDeleteRequestPartition().setPartitionIndex(partition))
                                 .toList()));
-        return reply -> new DeleteOffsets(request, any -> true, reply);
+        return reply -> GroupCall.of(request.groupId(), new DeleteOffsets(request, any -> true)::decide, reply);
     }
 }

@@ -247,8 +247,8 @@ class TransactionalOffsetsTest {
         topic.partitions().add(new OffsetDeleteRequestPartition().setPartitionIndex(partition));
         var request = new OffsetDeleteRequestData().setGroupId("g");
         request.topics().add(topic);
-        var sent =
-                driver.submit((Reply<OffsetDeleteResponseData> reply) -> new DeleteOffsets(request, t -> true, reply));
+        var sent = driver.submit((Reply<OffsetDeleteResponseData> reply) ->
+                GroupCall.of(request.groupId(), new DeleteOffsets(request, t -> true)::decide, reply));
         return Errors.forCode(sent.response.errorCode());
     }
 

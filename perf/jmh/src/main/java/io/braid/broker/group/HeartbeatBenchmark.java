@@ -1,6 +1,7 @@
 package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Computation;
+import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.Decision;
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.coordinator.Reply;
@@ -11,6 +12,7 @@ import io.braid.controller.LocalController;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
+import io.braid.log.state.StateBudget;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +59,16 @@ public class HeartbeatBenchmark {
                 List.of(NewTopic.of(new Uuid(1, 2), "t", 100_000, 1, Map.of())), PoolPolicy.DEFAULT, false));
         image = controller.image();
         nowMs = 1_000_000;
+        GroupProtocols protocols = new GroupProtocols(List.of(protocol.config().protocol()));
+        OffsetStore noOffsets = new OffsetStore(
+                new OffsetStorage(null, new StateBudget(0), new OffsetStorage.Limits(0, 1, 1, 1)), null);
         core = new GroupCore(
-                new GroupProtocols(List.of(protocol.config().protocol())), config, () -> new Uuid(42, ++ids));
+                protocols,
+                config,
+                () -> new Uuid(42, ++ids),
+                CoordinatorMemory.unlimited().open(),
+                noOffsets,
+                count -> {});
         core.onLoaded(image, nowMs);
         joinConsumerGroup();
         joinClassicGroup();
@@ -129,7 +139,7 @@ public class HeartbeatBenchmark {
     @Benchmark
     public HeartbeatResponseData classicGroup() {
         CapturingReply<HeartbeatResponseData> reply = new CapturingReply<>();
-        decide(new Heartbeat(classicBeat, reply));
+        decide(GroupCall.of(classicBeat.groupId(), new Heartbeat(classicBeat)::decide, reply));
         return reply.lastResponse;
     }
 

@@ -3,6 +3,7 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.RespondingHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,26 +15,23 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles DeleteGroups, which deletes empty groups and their offsets. */
-public final class DeleteGroupsHandler implements RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-
-    public DeleteGroupsHandler(GroupCoordinator groups, Authorizer authorizer) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-    }
+public record DeleteGroupsHandler(GroupCoordinator groups, Authorizer authorizer)
+        implements RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
 
     @Override
     public CompletableFuture<DeleteGroupsResponseData> respond(
             Caller caller, short version, DeleteGroupsRequestData request) {
-        List<String> ids = request.groupsNames().stream().distinct().toList();
-        return GroupFanOut.submit(
-                        ids,
-                        groupId -> GroupAccess.allows(authorizer, caller, AclOperation.DELETE, groupId)
-                                ? groups.delete(groupId)
-                                : CompletableFuture.completedFuture(failed(groupId, Errors.GROUP_AUTHORIZATION_FAILED)),
-                        DeleteGroupsHandler::failed)
+        return Futures.all(request.groupsNames().stream()
+                        .distinct()
+                        .map(groupId -> delete(caller, groupId))
+                        .toList())
                 .thenApply(DeleteGroupsHandler::response);
+    }
+
+    private CompletableFuture<DeletableGroupResult> delete(Caller caller, String groupId) {
+        return GroupAccess.allows(authorizer, caller, AclOperation.DELETE, groupId)
+                ? groups.delete(groupId).exceptionally(thrown -> failed(groupId, Errors.forException(thrown)))
+                : CompletableFuture.completedFuture(failed(groupId, Errors.GROUP_AUTHORIZATION_FAILED));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.TopicAccess;
+import java.util.Collection;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -19,6 +20,11 @@ final class GroupAccess {
     /** Returns a test of whether the caller may perform the operation on a topic. */
     static Predicate<String> topics(Authorizer authorizer, Caller caller, AclOperation operation) {
         return topic -> authorizer.allowsOnTopic(caller, operation, topic);
+    }
+
+    /** Returns whether the caller may describe all topics of a subscription, which is null if a heartbeat omits it. */
+    static boolean mayDescribe(Authorizer authorizer, Caller caller, Collection<String> topics) {
+        return topics == null || topics.stream().allMatch(topics(authorizer, caller, AclOperation.DESCRIBE));
     }
 
     static RequestInfo info(Caller caller, short version) {

@@ -6,6 +6,7 @@ import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.group.share.ShareGroups;
 import io.braid.broker.group.streams.StreamsProtocol;
+import io.braid.broker.handler.ChargedRows;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.ResponseMemory;
 import java.util.List;
@@ -36,14 +37,19 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * @param <G> the description of one group
  */
-final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G extends Message>
+record GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G extends Message>(
+        Authorizer authorizer,
+        Function<Q, List<String>> groupIds,
+        Predicate<Q> includesOperations,
+        GroupType<G> type,
+        BiFunction<Q, List<G>, R> response)
         implements ChargingHandler<Q, R> {
     /** The first version of DescribeGroups that has error messages. */
     private static final int ERROR_MESSAGE_VERSION = 6;
 
     private static final byte TOPOLOGY_NOT_STORED = 1;
 
-    private interface FailedGroup<G> {
+    interface FailedGroup<G> {
         G create(short version, String groupId, Errors error);
     }
 
@@ -53,32 +59,12 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
      * @param describe receives the group id and the request version
      * @param topics the topics that a description reveals
      */
-    private record GroupType<G>(
+    record GroupType<G>(
             BiFunction<String, Short, CompletableFuture<G>> describe,
             Function<G, Stream<String>> topics,
             FailedGroup<G> failed,
-            Function<G, String> id,
             ToIntFunction<G> errorCode,
             ObjIntConsumer<G> setOperations) {}
-
-    private final Authorizer authorizer;
-    private final Function<Q, List<String>> groupIds;
-    private final Predicate<Q> includesOperations;
-    private final GroupType<G> type;
-    private final BiFunction<Q, List<G>, R> response;
-
-    private GroupDescribeHandler(
-            Authorizer authorizer,
-            Function<Q, List<String>> groupIds,
-            Predicate<Q> includesOperations,
-            GroupType<G> type,
-            BiFunction<Q, List<G>, R> response) {
-        this.authorizer = authorizer;
-        this.groupIds = groupIds;
-        this.includesOperations = includesOperations;
-        this.type = type;
-        this.response = response;
-    }
 
     /** Handles DescribeGroups for classic groups and for groups that have only offsets. */
     static ChargingHandler<DescribeGroupsRequestData, DescribeGroupsResponseData> classic(
@@ -94,7 +80,6 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                                 .setGroupId(id)
                                 .setErrorCode(error.code())
                                 .setErrorMessage(version >= ERROR_MESSAGE_VERSION ? error.message() : null),
-                        group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
                 (request, rows) -> new DescribeGroupsResponseData().setGroups(rows));
@@ -117,7 +102,6 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                                 .setGroupId(id)
                                 .setErrorCode(error.code())
                                 .setErrorMessage(error.message()),
-                        group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
                 (request, rows) -> new ConsumerGroupDescribeResponseData().setGroups(rows));
@@ -139,7 +123,6 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                                 .setGroupId(id)
                                 .setErrorCode(error.code())
                                 .setErrorMessage(error.message()),
-                        group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
                 (request, rows) -> new ShareGroupDescribeResponseData().setGroups(rows));
@@ -159,7 +142,6 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
                                 .setGroupId(id)
                                 .setErrorCode(error.code())
                                 .setErrorMessage(error.message()),
-                        group -> group.groupId(),
                         group -> group.errorCode(),
                         (group, operations) -> group.setAuthorizedOperations(operations)),
                 GroupDescribeHandler::streamsResponse);
@@ -186,16 +168,11 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
 
     @Override
     public CompletableFuture<R> respond(Caller caller, short version, Q request, ResponseMemory memory) {
-        return GroupFanOut.describe(
-                        groupIds.apply(request),
-                        id -> id,
-                        id -> describe(caller, version, id),
-                        (id, error) -> type.failed().create(version, id, error),
-                        memory,
-                        version)
+        List<String> ids = groupIds.apply(request);
+        return ChargedRows.collect(ids, id -> id, id -> describe(caller, version, id), memory, version)
                 .thenApply(groups -> {
-                    if (includesOperations.test(request)) {
-                        groups.forEach(group -> addOperations(caller, group));
+                    for (int i = 0; includesOperations.test(request) && i < ids.size(); i++) {
+                        addOperations(caller, ids.get(i), groups.get(i));
                     }
                     return response.apply(request, groups);
                 });
@@ -216,17 +193,17 @@ final class GroupDescribeHandler<Q extends ApiMessage, R extends ApiMessage, G e
             return CompletableFuture.completedFuture(
                     type.failed().create(version, id, Errors.GROUP_AUTHORIZATION_FAILED));
         }
-        return type.describe().apply(id, version).thenApply(group -> {
-            Predicate<String> visible = GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE);
-            return type.topics().apply(group).distinct().allMatch(visible)
-                    ? group
-                    : type.failed().create(version, id, Errors.TOPIC_AUTHORIZATION_FAILED);
-        });
+        Predicate<String> visible = GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE);
+        return type.describe()
+                .apply(id, version)
+                .thenApply(group -> type.topics().apply(group).distinct().allMatch(visible)
+                        ? group
+                        : type.failed().create(version, id, Errors.TOPIC_AUTHORIZATION_FAILED))
+                .exceptionally(thrown -> type.failed().create(version, id, Errors.forException(thrown)));
     }
 
-    private void addOperations(Caller caller, G group) {
+    private void addOperations(Caller caller, String id, G group) {
         if (type.errorCode().applyAsInt(group) == Errors.NONE.code()) {
-            String id = type.id().apply(group);
             type.setOperations().accept(group, authorizer.allowedOperations(caller, ResourceType.GROUP, id));
         }
     }

@@ -36,16 +36,10 @@ public record GroupHandlers(GroupService groups, MetadataSource metadata, Author
                 .vendor(PageApis.api(PageApis.GROUPS), new GroupsPageHandler(coordinator, authorizer))
                 .vendor(
                         PageApis.api(PageApis.GROUP_MEMBERS),
-                        new GroupMembersHandler(coordinator, groups.lagHistory(), metadata, authorizer, background))
+                        new GroupMembersHandler(groups, metadata, authorizer, background))
                 .vendor(
                         PageApis.api(PageApis.GROUP_PARTITIONS),
-                        new GroupPartitionsHandler(
-                                coordinator,
-                                metadata,
-                                authorizer,
-                                groups.highWatermarks(),
-                                groups.lagSweeper(),
-                                background));
+                        new GroupPartitionsHandler(groups, metadata, authorizer, background));
     }
 
     /** Registers the APIs of streams groups. */

@@ -2,9 +2,8 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupMembersPage;
-import io.braid.broker.group.LagHistory;
+import io.braid.broker.group.GroupService;
 import io.braid.broker.group.MemberAssignment;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
@@ -23,30 +22,16 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DescribeGroupMembers: returns a group's members and its lag history on this coordinator. A member's
  * partition count omits the topics that the caller may not describe.
  */
-public final class GroupMembersHandler implements RespondingHandler<GroupMembersRequest, GroupMembersResponse> {
-    private final GroupCoordinator groups;
-    private final LagHistory lags;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final Executor background;
-
-    public GroupMembersHandler(
-            GroupCoordinator groups,
-            LagHistory lags,
-            MetadataSource metadata,
-            Authorizer authorizer,
-            Executor background) {
-        this.metadata = metadata;
-        this.background = background;
-        this.groups = groups;
-        this.lags = lags;
-        this.authorizer = authorizer;
-    }
+public record GroupMembersHandler(
+        GroupService groups, MetadataSource metadata, Authorizer authorizer, Executor background)
+        implements RespondingHandler<GroupMembersRequest, GroupMembersResponse> {
 
     @Override
     public CompletableFuture<GroupMembersResponse> respond(Caller caller, short version, GroupMembersRequest request) {
         return GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, request.group())
-                ? groups.members(request).thenApplyAsync(page -> response(caller, request, page), background)
+                ? groups.coordinator()
+                        .members(request)
+                        .thenApplyAsync(page -> response(caller, request, page), background)
                 : CompletableFuture.completedFuture(failure(version, request, Errors.GROUP_AUTHORIZATION_FAILED));
     }
 
@@ -64,7 +49,7 @@ public final class GroupMembersHandler implements RespondingHandler<GroupMembers
                                 .ofTopics(counted)
                                 .size())
                         .toList(),
-                request.from() == 0 ? lags.of(request.group()) : LagSeries.NONE);
+                request.from() == 0 ? groups.lagHistory().of(request.group()) : LagSeries.NONE);
     }
 
     @Override

@@ -2,17 +2,15 @@ package io.braid.broker.group.api;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
-import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.GroupPartitionsPage;
 import io.braid.broker.group.GroupPartitionsPage.Committed;
+import io.braid.broker.group.GroupService;
 import io.braid.broker.group.GroupWindow;
 import io.braid.broker.group.GroupWindow.Row;
-import io.braid.broker.group.LagSweeper;
 import io.braid.broker.group.PartitionEnds;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.peer.PartitionEnd;
-import io.braid.broker.replication.HighWatermarks;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.page.GroupMember;
 import io.braid.protocol.page.GroupPartitionsRequest;
@@ -37,33 +35,12 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles DescribeGroupPartitions: returns a page of a group's committed offsets and lag. High watermarks come from the
  * partition leaders and are unknown if a leader does not respond. Omits topics that the caller may not describe.
  */
-public final class GroupPartitionsHandler
+public record GroupPartitionsHandler(
+        GroupService groups, MetadataSource metadata, Authorizer authorizer, Executor background)
         implements RespondingHandler<GroupPartitionsRequest, GroupPartitionsResponse> {
     private static final int MAX_PARTITIONS = 10_000;
     private static final int MAX_SUMMED = 50_000;
     private static final int NONE = GroupPartitionsResponse.NONE;
-
-    private final GroupCoordinator groups;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-    private final HighWatermarks leaders;
-    private final LagSweeper sweeper;
-    private final Executor background;
-
-    public GroupPartitionsHandler(
-            GroupCoordinator groups,
-            MetadataSource metadata,
-            Authorizer authorizer,
-            HighWatermarks leaders,
-            LagSweeper sweeper,
-            Executor background) {
-        this.groups = groups;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-        this.leaders = leaders;
-        this.sweeper = sweeper;
-        this.background = background;
-    }
 
     @Override
     public CompletableFuture<GroupPartitionsResponse> respond(
@@ -73,7 +50,8 @@ public final class GroupPartitionsHandler
         }
         int max = request.sumsOnly() ? MAX_SUMMED : MAX_PARTITIONS;
         Predicate<String> visible = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
-        return groups.describePartitions(request.group(), request.from(), max, visible)
+        return groups.coordinator()
+                .describePartitions(request.group(), request.from(), max, visible)
                 .thenComposeAsync(
                         page -> request.sumsOnly() ? sum(request, page) : list(request, page, visible), background);
     }
@@ -90,7 +68,7 @@ public final class GroupPartitionsHandler
                 .filter(topic ->
                         topic.partitionCount() > MAX_SUMMED && request.from().firstPartitionOf(topic.name()) == 0)
                 .findFirst()
-                .flatMap(topic -> sweeper.lag(request.group(), topic.id()));
+                .flatMap(topic -> groups.lagSweeper().lag(request.group(), topic.id()));
     }
 
     private CompletableFuture<GroupPartitionsResponse> sum(GroupPartitionsRequest request, GroupPartitionsPage page) {
@@ -100,7 +78,7 @@ public final class GroupPartitionsHandler
                 swept.isPresent() ? PartitionCursor.after(page.end().topic()) : page.end();
         PartitionEnds wanted = new PartitionEnds(metadata.image());
         int[] firstEnds = topics.stream().mapToInt(wanted::addAll).toArray();
-        return wanted.fetch(leaders)
+        return wanted.fetch(groups.highWatermarks())
                 .thenApplyAsync(
                         ends -> {
                             long lag = IntStream.range(0, topics.size())
@@ -120,7 +98,7 @@ public final class GroupPartitionsHandler
         GroupWindow window = GroupWindow.of(page, request.from(), MAX_PARTITIONS, image, visible);
         PartitionEnds wanted = new PartitionEnds(image);
         window.rows().forEach(row -> wanted.add(row.topic(), row.partition(), row.committed()));
-        return wanted.fetch(leaders).thenApplyAsync(ends -> response(page, window, ends), background);
+        return wanted.fetch(groups.highWatermarks()).thenApplyAsync(ends -> response(page, window, ends), background);
     }
 
     private static GroupPartitionsResponse response(GroupPartitionsPage page, GroupWindow window, PartitionEnd[] ends) {

@@ -11,14 +11,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListGroupsPage, which is ListGroups with pagination and a prefix filter. */
-public final class GroupsPageHandler implements RespondingHandler<GroupsPageRequest, GroupsPageResponse> {
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-
-    public GroupsPageHandler(GroupCoordinator groups, Authorizer authorizer) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-    }
+public record GroupsPageHandler(GroupCoordinator groups, Authorizer authorizer)
+        implements RespondingHandler<GroupsPageRequest, GroupsPageResponse> {
 
     @Override
     public CompletableFuture<GroupsPageResponse> respond(Caller caller, short version, GroupsPageRequest request) {

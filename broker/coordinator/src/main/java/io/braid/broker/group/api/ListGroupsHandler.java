@@ -11,14 +11,8 @@ import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ListGroups for the groups that this broker coordinates. Clients query every broker. */
-public final class ListGroupsHandler implements RespondingHandler<ListGroupsRequestData, ListGroupsResponseData> {
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-
-    public ListGroupsHandler(GroupCoordinator groups, Authorizer authorizer) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-    }
+public record ListGroupsHandler(GroupCoordinator groups, Authorizer authorizer)
+        implements RespondingHandler<ListGroupsRequestData, ListGroupsResponseData> {
 
     @Override
     public CompletableFuture<ListGroupsResponseData> respond(

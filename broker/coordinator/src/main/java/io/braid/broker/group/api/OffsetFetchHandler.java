@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.RequestInfo;
+import io.braid.broker.handler.ChargedRows;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.ResponseMemory;
 import java.util.ArrayList;
@@ -25,30 +26,23 @@ import org.apache.kafka.common.protocol.Errors;
  * Handles OffsetFetch for one or several groups (KIP-709). Version 1 has no group-level error code, so it repeats the
  * error for each partition.
  */
-public final class OffsetFetchHandler implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
+public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
+        implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final int BATCHED_VERSION = 8;
     private static final int GROUP_ERROR_VERSION = 2;
-
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-
-    public OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<OffsetFetchResponseData> respond(
             Caller caller, short version, OffsetFetchRequestData request, ResponseMemory memory) {
         RequestInfo from = GroupAccess.info(caller, version);
         Predicate<String> topics = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
-        return GroupFanOut.describe(
+        return ChargedRows.collect(
                         requestedGroups(version, request),
                         OffsetFetchRequestGroup::groupId,
                         group -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, group.groupId())
                                 ? groups.fetch(group, from, topics, request.requireStable())
+                                        .exceptionally(thrown -> failed(group, Errors.forException(thrown)))
                                 : CompletableFuture.completedFuture(failed(group, Errors.GROUP_AUTHORIZATION_FAILED)),
-                        OffsetFetchHandler::failed,
                         memory,
                         (short) Math.max(version, BATCHED_VERSION))
                 .thenApply(responses -> response(version, request, responses));

@@ -15,16 +15,8 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles ResumePoints, which requires the same permissions as an offset commit. */
-public final class ResumePointsHandler implements RespondingHandler<ResumePointsRequest, ResumePointsResponse> {
-    private final GroupCoordinator groups;
-    private final MetadataSource metadata;
-    private final Authorizer authorizer;
-
-    public ResumePointsHandler(GroupCoordinator groups, MetadataSource metadata, Authorizer authorizer) {
-        this.groups = groups;
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-    }
+public record ResumePointsHandler(GroupCoordinator groups, MetadataSource metadata, Authorizer authorizer)
+        implements RespondingHandler<ResumePointsRequest, ResumePointsResponse> {
 
     @Override
     public CompletableFuture<ResumePointsResponse> respond(Caller caller, short version, ResumePointsRequest request) {

@@ -8,7 +8,6 @@ import io.braid.broker.group.share.ShareHeartbeat;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.share.SubscriptionWriter;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
@@ -18,17 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles ShareGroupHeartbeat (KIP-932). Creates the queue state topic before a member receives partitions. */
-public final class ShareGroupHeartbeatHandler
+public record ShareGroupHeartbeatHandler(GroupCoordinator groups, QueueStateTopic stateTopic, Authorizer authorizer)
         implements RespondingHandler<ShareGroupHeartbeatRequestData, ShareGroupHeartbeatResponseData> {
-    private final GroupCoordinator groups;
-    private final QueueStateTopic stateTopic;
-    private final Authorizer authorizer;
-
-    ShareGroupHeartbeatHandler(GroupCoordinator groups, QueueStateTopic stateTopic, Authorizer authorizer) {
-        this.groups = groups;
-        this.stateTopic = stateTopic;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<ShareGroupHeartbeatResponseData> respond(
@@ -74,8 +64,7 @@ public final class ShareGroupHeartbeatHandler
         if (!GroupAccess.allows(authorizer, caller, AclOperation.READ, request.groupId())) {
             return new ApiError(Errors.GROUP_AUTHORIZATION_FAILED);
         }
-        List<String> topics = request.subscribedTopicNames();
-        return topics == null || topics.stream().allMatch(GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE))
+        return GroupAccess.mayDescribe(authorizer, caller, request.subscribedTopicNames())
                 ? ShareHeartbeat.check(request)
                 : new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED);
     }

@@ -7,7 +7,6 @@ import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.group.RequestInfo;
 import io.braid.broker.group.consumer.ServerAssignedProtocol;
 import io.braid.broker.handler.RespondingHandler;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
@@ -87,7 +86,7 @@ public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer
         return requiring(
                 AclOperation.READ,
                 LeaveGroupRequestData::groupId,
-                (caller, version, request) -> groups.leave(request, GroupAccess.info(caller, version)),
+                (caller, version, request) -> groups.leave(request, version),
                 (version, request, error) -> new LeaveGroupResponseData().setErrorCode(error.code()));
     }
 
@@ -98,18 +97,13 @@ public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer
                 AclOperation.READ,
                 ConsumerGroupHeartbeatRequestData::groupId,
                 (caller, version, request) -> {
-                    if (!mayDescribe(caller, request.subscribedTopicNames())) {
+                    if (!GroupAccess.mayDescribe(authorizer, caller, request.subscribedTopicNames())) {
                         return CompletableFuture.completedFuture(heartbeatFailed(Errors.TOPIC_AUTHORIZATION_FAILED));
                     }
                     RequestInfo from = GroupAccess.member(authorizer, caller, version);
                     return groups.decide(request.groupId(), context -> protocol.heartbeat(context, request, from));
                 },
                 (version, request, error) -> heartbeatFailed(error));
-    }
-
-    private boolean mayDescribe(Caller caller, List<String> topics) {
-        return topics == null
-                || topics.stream().allMatch(GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE));
     }
 
     private static ConsumerGroupHeartbeatResponseData heartbeatFailed(Errors error) {

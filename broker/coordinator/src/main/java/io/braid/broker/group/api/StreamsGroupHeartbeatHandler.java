@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Handles StreamsGroupHeartbeat (KIP-1071), and creates the group's internal topics with the member's permissions. */
-public final class StreamsGroupHeartbeatHandler
+public record StreamsGroupHeartbeatHandler(
+        GroupCoordinator groups, Authorizer authorizer, TopicCreation topics, Executor background)
         implements RespondingHandler<StreamsGroupHeartbeatRequestData, StreamsGroupHeartbeatResponseData> {
     private static final Logger LOG = LoggerFactory.getLogger(StreamsGroupHeartbeatHandler.class);
 
@@ -34,19 +35,6 @@ public final class StreamsGroupHeartbeatHandler
     @FunctionalInterface
     public interface TopicCreation {
         CompletableFuture<CreateTopicsResponseData> create(Caller caller, CreateTopicsRequestData request);
-    }
-
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-    private final TopicCreation topics;
-    private final Executor background;
-
-    StreamsGroupHeartbeatHandler(
-            GroupCoordinator groups, Authorizer authorizer, TopicCreation topics, Executor background) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-        this.topics = topics;
-        this.background = background;
     }
 
     @Override
@@ -61,8 +49,7 @@ public final class StreamsGroupHeartbeatHandler
         } catch (ApiException e) {
             return CompletableFuture.completedFuture(StreamsProtocol.errorResponse(ApiError.fromThrowable(e)));
         }
-        if (!checked.topology().topics().stream()
-                .allMatch(GroupAccess.topics(authorizer, caller, AclOperation.DESCRIBE))) {
+        if (!GroupAccess.mayDescribe(authorizer, caller, checked.topology().topics())) {
             return CompletableFuture.completedFuture(failure(version, request, Errors.TOPIC_AUTHORIZATION_FAILED));
         }
         RequestInfo from = GroupAccess.info(caller, version);

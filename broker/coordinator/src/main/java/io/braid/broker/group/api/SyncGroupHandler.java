@@ -11,17 +11,10 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Handles SyncGroup of the classic protocol. */
-public final class SyncGroupHandler implements RespondingHandler<SyncGroupRequestData, SyncGroupResponseData> {
+public record SyncGroupHandler(GroupCoordinator groups, Authorizer authorizer)
+        implements RespondingHandler<SyncGroupRequestData, SyncGroupResponseData> {
     /** The first version in which a member must name the protocol type and protocol (KIP-559). */
     private static final short PROTOCOL_NAME_VERSION = 5;
-
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-
-    public SyncGroupHandler(GroupCoordinator groups, Authorizer authorizer) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<SyncGroupResponseData> respond(

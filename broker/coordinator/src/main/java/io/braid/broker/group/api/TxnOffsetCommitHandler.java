@@ -16,18 +16,10 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles TxnOffsetCommit, whose offsets take effect when the producer's transaction commits. */
-public final class TxnOffsetCommitHandler
+public record TxnOffsetCommitHandler(GroupCoordinator groups, Authorizer authorizer)
         implements RespondingHandler<TxnOffsetCommitRequestData, TxnOffsetCommitResponseData> {
     /** Clients with older versions may crash on COORDINATOR_LOAD_IN_PROGRESS (KAFKA-7296). */
     private static final int LOAD_IN_PROGRESS_VERSION = 2;
-
-    private final GroupCoordinator groups;
-    private final Authorizer authorizer;
-
-    public TxnOffsetCommitHandler(GroupCoordinator groups, Authorizer authorizer) {
-        this.groups = groups;
-        this.authorizer = authorizer;
-    }
 
     @Override
     public CompletableFuture<TxnOffsetCommitResponseData> respond(

@@ -1,6 +1,5 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.streams.StreamsTopology.InternalTopic;
 import java.util.List;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;

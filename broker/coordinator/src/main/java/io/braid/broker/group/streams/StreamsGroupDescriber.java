@@ -3,7 +3,6 @@ package io.braid.broker.group.streams;
 import io.braid.broker.group.assignment.PartitionSet;
 import io.braid.broker.group.consumer.Member;
 import io.braid.broker.group.consumer.MemberSubscription;
-import io.braid.broker.group.streams.StreamsTopology.InternalTopic;
 import io.braid.image.ClusterImage;
 import java.util.List;
 import java.util.Map;

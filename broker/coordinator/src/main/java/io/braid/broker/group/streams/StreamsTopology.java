@@ -27,63 +27,6 @@ public final class StreamsTopology {
     /** The estimated heap usage of a name or another entry, with its place in the indexes and in the task plan. */
     static final int ENTRY_BYTES = 160;
 
-    /**
-     * A repartition or changelog topic, which the coordinator creates.
-     *
-     * @param partitions 0 if the count follows from the source topics
-     * @param replicationFactor 0 or -1 for the default
-     */
-    record InternalTopic(String name, int partitions, int replicationFactor, List<Map.Entry<String, String>> configs) {
-        InternalTopic {
-            configs = List.copyOf(configs);
-        }
-    }
-
-    /**
-     * A part of the topology that runs as one task per input partition.
-     *
-     * @param copartitionGroups sets of input topics that must have the same partition count
-     */
-    record Subtopology(
-            String id,
-            List<String> sourceTopics,
-            List<InternalTopic> repartitionSources,
-            List<String> repartitionSinks,
-            List<InternalTopic> changelogs,
-            List<List<String>> copartitionGroups) {
-        Subtopology {
-            sourceTopics = List.copyOf(sourceTopics);
-            repartitionSources = List.copyOf(repartitionSources);
-            repartitionSinks = List.copyOf(repartitionSinks);
-            changelogs = List.copyOf(changelogs);
-            copartitionGroups = List.copyOf(copartitionGroups);
-        }
-
-        /** Returns the source topics and the repartition topics that the subtopology reads. */
-        List<String> inputs() {
-            return Stream.concat(
-                            sourceTopics.stream(), repartitionSources.stream().map(InternalTopic::name))
-                    .toList();
-        }
-
-        private long bytes() {
-            Stream<String> internal = Stream.concat(repartitionSources.stream(), changelogs.stream())
-                    .flatMap(topic -> Stream.concat(
-                            Stream.of(topic.name()),
-                            topic.configs().stream().flatMap(config -> Stream.of(config.getKey(), config.getValue()))));
-            return (2L + copartitionGroups.size()) * ENTRY_BYTES
-                    + Stream.of(
-                                    Stream.of(id),
-                                    sourceTopics.stream(),
-                                    repartitionSinks.stream(),
-                                    internal,
-                                    copartitionGroups.stream().flatMap(List::stream))
-                            .flatMap(strings -> strings)
-                            .mapToLong(string -> ENTRY_BYTES + Footprint.of(string))
-                            .sum();
-        }
-    }
-
     private final int epoch;
     private final List<Subtopology> subtopologies;
     private final Map<String, Integer> indexById = new HashMap<>();
@@ -104,7 +47,21 @@ public final class StreamsTopology {
             topics.addAll(subtopology.repartitionSinks());
             subtopology.changelogs().forEach(changelog -> topics.add(changelog.name()));
         }
-        this.bytes = subtopologies.stream().mapToLong(Subtopology::bytes).sum();
+        this.bytes = subtopologies.stream().mapToLong(StreamsTopology::bytesOf).sum();
+    }
+
+    private static long bytesOf(Subtopology subtopology) {
+        List<String> strings = new ArrayList<>(List.of(subtopology.id()));
+        strings.addAll(subtopology.sourceTopics());
+        strings.addAll(subtopology.repartitionSinks());
+        subtopology.copartitionGroups().forEach(strings::addAll);
+        Stream.concat(subtopology.repartitionSources().stream(), subtopology.changelogs().stream())
+                .forEach(topic -> {
+                    strings.add(topic.name());
+                    topic.configs().forEach(config -> Collections.addAll(strings, config.getKey(), config.getValue()));
+                });
+        return (2L + subtopology.copartitionGroups().size() + strings.size()) * ENTRY_BYTES
+                + strings.stream().mapToLong(Footprint::of).sum();
     }
 
     int epoch() {

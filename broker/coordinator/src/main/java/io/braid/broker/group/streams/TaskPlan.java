@@ -1,7 +1,5 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.streams.StreamsTopology.InternalTopic;
-import io.braid.broker.group.streams.StreamsTopology.Subtopology;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.ArrayDeque;

@@ -1,7 +1,5 @@
 package io.braid.broker.group.streams;
 
-import io.braid.broker.group.streams.StreamsTopology.InternalTopic;
-import io.braid.broker.group.streams.StreamsTopology.Subtopology;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

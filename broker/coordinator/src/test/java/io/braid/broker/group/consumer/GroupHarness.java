@@ -15,6 +15,7 @@ import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.GroupRecord;
 import io.braid.broker.group.GroupRequest;
 import io.braid.broker.group.RequestInfo;
+import io.braid.broker.group.TestGroups;
 import io.braid.broker.group.TopicAccess;
 import io.braid.image.AclGrant;
 import io.braid.image.ClusterImage;
@@ -226,7 +227,7 @@ public final class GroupHarness {
     }
 
     private GroupCore newCore() {
-        return new GroupCore(protocols, config, () -> new Uuid(42, ++ids));
+        return TestGroups.newCore(protocols, config, () -> new Uuid(42, ++ids));
     }
 
     private GroupRecord copy(GroupRecord record) {

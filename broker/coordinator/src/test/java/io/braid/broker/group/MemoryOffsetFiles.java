@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Keeps {@link OffsetFiles} on the heap, for benchmarks and tests. Owned by one thread. */
+/** Keeps {@link OffsetFiles} on the heap, for tests. Owned by one thread. */
 public final class MemoryOffsetFiles implements OffsetFiles {
     private final MemoryRuns runs = new MemoryRuns();
     private final Set<Long> ids = new HashSet<>();
