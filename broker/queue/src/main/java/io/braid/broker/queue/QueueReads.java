@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Takes snapshots of the queues' logs on their shard threads, and runs reads on them. Thread-safe. */
-final class QueueReads {
+record QueueReads(Shards shards, Supplier<ClusterImage> image, TopicNames names, Executor readers) {
     /** A read of one snapshot. It runs again from the start if it needs records from the object store. */
     @FunctionalInterface
     interface Read<T> {
@@ -46,18 +46,6 @@ final class QueueReads {
 
     /** The time for which a read waits for archived records. */
     private static final long STORE_WAIT_MS = 5_000;
-
-    private final Shards shards;
-    private final Supplier<ClusterImage> image;
-    private final Executor readers;
-    private final TopicNames names;
-
-    QueueReads(Shards shards, Supplier<ClusterImage> image, TopicNames names, Executor readers) {
-        this.shards = shards;
-        this.image = image;
-        this.names = names;
-        this.readers = readers;
-    }
 
     /** Runs a read. It fails with NOT_LEADER_OR_FOLLOWER for any cause that a retry or a metadata update resolves. */
     <T> CompletableFuture<T> read(Request request, Read<T> read) {

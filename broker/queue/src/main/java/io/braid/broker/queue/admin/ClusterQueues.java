@@ -52,8 +52,10 @@ import org.apache.kafka.common.requests.ApiError;
  * Callers authorize the operation. An empty set of topics selects all topics.
  *
  * <p>Thread-safe; nothing blocks. The futures never fail, and complete on any thread, often a shard thread.
+ *
+ * @param retries runs each retry, and provides the pause
  */
-public final class ClusterQueues {
+public record ClusterQueues(int nodeId, MetadataSource metadata, PeerCalls peers, LedQueues led, Executor retries) {
     /** The size of a full page of {@link #groups}. */
     public static final int GROUPS_PER_PAGE = 500;
 
@@ -64,12 +66,6 @@ public final class ClusterQueues {
             Errors.REQUEST_TIMED_OUT, "The controller did not delete the group's subscriptions. Try again.");
     private static final ApiError MOVING =
             new ApiError(Errors.NOT_LEADER_OR_FOLLOWER, "A partition is moving to another shard. Try again.");
-
-    private final int nodeId;
-    private final MetadataSource metadata;
-    private final PeerCalls peers;
-    private final LedQueues led;
-    private final Executor retries;
 
     /**
      * The result of an operation.
@@ -96,15 +92,6 @@ public final class ClusterQueues {
 
     public ClusterQueues(int nodeId, MetadataSource metadata, PeerCalls peers, LedQueues led) {
         this(nodeId, metadata, peers, led, metadata.runtime().delayed(RETRY_MS, TimeUnit.MILLISECONDS));
-    }
-
-    /** Creates an instance that runs each retry on {@code retries}, which provides the pause. */
-    public ClusterQueues(int nodeId, MetadataSource metadata, PeerCalls peers, LedQueues led, Executor retries) {
-        this.nodeId = nodeId;
-        this.metadata = metadata;
-        this.peers = peers;
-        this.led = led;
-        this.retries = retries;
     }
 
     public void addTo(PeerHandlers handlers) {

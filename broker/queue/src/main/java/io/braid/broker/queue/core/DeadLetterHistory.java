@@ -70,13 +70,8 @@ final class DeadLetterHistory extends Stored {
         }
 
         @Override
-        protected Row.Table table() {
-            return Row.Table.DEAD_LETTER_PAGE;
-        }
-
-        @Override
-        protected long key() {
-            return id;
+        protected Row row(long[] fields) {
+            return new Row(Row.Table.DEAD_LETTER_PAGE, id, fields);
         }
 
         @Override
@@ -215,13 +210,8 @@ final class DeadLetterHistory extends Stored {
     }
 
     @Override
-    protected Row.Table table() {
-        return Row.Table.REDRIVE;
-    }
-
-    @Override
-    protected long key() {
-        return 0;
+    protected Row row(long[] fields) {
+        return new Row(Row.Table.REDRIVE, 0, fields);
     }
 
     @Override

@@ -302,13 +302,8 @@ final class DeadLetters extends Stored {
     }
 
     @Override
-    protected Row.Table table() {
-        return Row.Table.DEAD_LETTER_INTENT;
-    }
-
-    @Override
-    protected long key() {
-        return 0;
+    protected Row row(long[] fields) {
+        return new Row(Row.Table.DEAD_LETTER_INTENT, 0, fields);
     }
 
     @Override

@@ -60,13 +60,8 @@ final class DelayedSpan extends Stored {
     }
 
     @Override
-    protected Row.Table table() {
-        return Row.Table.DELAYED_SPAN;
-    }
-
-    @Override
-    protected long key() {
-        return first;
+    protected Row row(long[] fields) {
+        return new Row(Row.Table.DELAYED_SPAN, first, fields);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
 import io.braid.controller.MetadataVersion;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -84,19 +85,10 @@ final class Intake {
     }
 
     Row toRow() {
-        if (expiryStamp > cursor) {
-            return new Row(
-                    Row.Table.POSITION,
-                    0,
-                    cursor,
-                    ordering.ordinal(),
-                    delays ? 1 : 0,
-                    laneOrdering.ordinal(),
-                    expiryStamp);
-        }
-        return laneOrdering == ordering
-                ? new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0)
-                : new Row(Row.Table.POSITION, 0, cursor, ordering.ordinal(), delays ? 1 : 0, laneOrdering.ordinal());
+        long[] fields = {cursor, ordering.ordinal(), delays ? 1 : 0, laneOrdering.ordinal(), expiryStamp};
+        // The last two fields are omitted while restore() can derive them.
+        int width = laneOrdering == ordering ? 3 : 4;
+        return new Row(Row.Table.POSITION, 0, expiryStamp > cursor ? fields : Arrays.copyOf(fields, width));
     }
 
     void startAt(long offset) {

@@ -72,8 +72,8 @@ final class Lane extends Trail {
     }
 
     @Override
-    protected Row.Table table() {
-        return Row.Table.LANE;
+    protected Row row(long[] fields) {
+        return new Row(Row.Table.LANE, hash, fields);
     }
 
     @Override

@@ -167,7 +167,7 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
 
     /** Returns a group's partitions that have a start offset but no queue in memory. */
     public UnloadedQueues unloaded(String group) {
-        return new UnloadedQueues(this, queues, environment.shardId(), group);
+        return new UnloadedQueues(this, image, queues, environment.shardId(), group);
     }
 
     public List<QueueSummary> describe(String group, Set<Uuid> topics) {
@@ -418,12 +418,8 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
         topic.close();
     }
 
-    void schedule(ShareQueue queue, long deadlineMs) {
-        deadlines.schedule(queue.name, Math.max(nowMs, deadlineMs));
-    }
-
-    void schedule(WideTopic topic, long deadlineMs) {
-        deadlines.schedule(topic.name, deadlineMs);
+    void schedule(String name, long deadlineMs) {
+        deadlines.schedule(name, Math.max(nowMs, deadlineMs));
     }
 
     QueueBudget budget() {

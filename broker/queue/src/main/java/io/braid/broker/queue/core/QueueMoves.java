@@ -18,21 +18,9 @@ import org.apache.kafka.common.requests.ApiError;
  * Moves queues into and out of one shard. A queue is stored under the number of its partition's copy, and is dormant unless
  * that copy is the home and is not suspended. The public operations must run within a {@link QueueRequest}. Owned by the shard thread.
  */
-public final class QueueMoves {
+public record QueueMoves(QueueCore core, QueueTable queues, int shardId, Suspensions suspensions) {
     /** The internal error for an operation that must be repeated after a move's switch. */
     public static final Errors SWITCHING = Errors.REASSIGNMENT_IN_PROGRESS;
-
-    private final QueueCore core;
-    private final QueueTable queues;
-    private final int shardId;
-    private final Suspensions suspensions;
-
-    QueueMoves(QueueCore core, QueueTable queues, int shardId, Suspensions suspensions) {
-        this.core = core;
-        this.queues = queues;
-        this.shardId = shardId;
-        this.suspensions = suspensions;
-    }
 
     /** Returns whether an export must wait for a survey, because a group's start is an LSN that means nothing in another shard. */
     public boolean awaitsStart(Uuid topicId) {

@@ -101,13 +101,8 @@ final class RecordRange extends Stored {
     }
 
     @Override
-    protected Row.Table table() {
-        return Row.Table.RANGE;
-    }
-
-    @Override
-    protected long key() {
-        return first;
+    protected Row row(long[] fields) {
+        return new Row(Row.Table.RANGE, first, fields);
     }
 
     @Override

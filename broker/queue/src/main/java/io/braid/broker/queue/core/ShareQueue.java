@@ -302,7 +302,7 @@ final class ShareQueue implements QueueTable.Entry {
                 || intake.cursor() - writtenCursor > MAX_UNWRITTEN_OFFSETS) {
             core.write(takeChanges());
         }
-        core.schedule(this, deadlineMs(active));
+        core.schedule(name, deadlineMs(active));
         memory.reviewSlot(!intake.isScanning() && unfinished.isEmpty());
         if (unfinished.isEmpty()) {
             unfinished = null;
@@ -321,7 +321,7 @@ final class ShareQueue implements QueueTable.Entry {
                 || (nowMs() >= keepUntilMs && losses == null && !backlogWatched && !intake.isRequested())) {
             core.wideTopics().pack(this, intake.cursor(), intake.hasUnread());
         } else if (nowMs() < keepUntilMs) {
-            core.schedule(this, keepUntilMs);
+            core.schedule(name, keepUntilMs);
         }
     }
 

@@ -24,8 +24,8 @@ final class Tenant extends Trail {
     }
 
     @Override
-    protected Row.Table table() {
-        return Row.Table.TENANT;
+    protected Row row(long[] fields) {
+        return new Row(Row.Table.TENANT, hash, fields);
     }
 
     @Override

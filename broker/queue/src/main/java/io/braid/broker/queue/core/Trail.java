@@ -96,9 +96,4 @@ abstract class Trail extends Stored {
         trails.add(next);
         return next;
     }
-
-    @Override
-    protected final long key() {
-        return hash;
-    }
 }

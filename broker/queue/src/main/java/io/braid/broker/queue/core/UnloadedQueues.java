@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
  * Describes a group's partitions in one shard that have a start offset but no {@link ShareQueue}: the packed partitions of wide topics, and added
  * partitions that no worker has fetched yet. Valid within one {@link QueueRequest}.
  */
-public final class UnloadedQueues {
+public record UnloadedQueues(QueueCore core, ClusterImage image, QueueTable queues, int shardId, String group) {
     /** A group whose wide topics have more partitions lists only those with a backlog, up to about this many. */
     static final int MAX_LISTED = 100_000;
 
@@ -31,20 +31,6 @@ public final class UnloadedQueues {
      * @param unread the partitions whose status requires their log
      */
     public record Listing(List<QueueSummary> unread, List<QueueStatus> complete) {}
-
-    private final QueueCore core;
-    private final QueueTable queues;
-    private final int shardId;
-    private final String group;
-    private final ClusterImage image;
-
-    UnloadedQueues(QueueCore core, QueueTable queues, int shardId, String group) {
-        this.core = core;
-        this.queues = queues;
-        this.shardId = shardId;
-        this.group = group;
-        image = core.image();
-    }
 
     /** Returns the added partitions that no survey covers. An empty set selects all topics. */
     public List<QueueSummary> added(Set<Uuid> topics) {

@@ -122,7 +122,7 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
                 return result;
             }
             deferred.add(partition);
-            core.schedule(this, core.nowMs() + RESUME_MS);
+            core.schedule(name, core.nowMs() + RESUME_MS);
         }
         waiters.add(waiter.topicWaiter());
         charge();
@@ -217,7 +217,7 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
             wake(deferred.take());
         }
         if (!deferred.isEmpty()) {
-            core.schedule(this, core.nowMs() + RESUME_MS);
+            core.schedule(name, core.nowMs() + RESUME_MS);
         }
         charge();
     }

@@ -29,8 +29,20 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Sends each batch of dead letters to its leader, which validates and appends it like a producer's batch. Thread-safe. */
-public final class DeadLetterProducer implements DeadLetterTopics {
+/**
+ * Sends each batch of dead letters to its leader, which validates and appends it like a producer's batch. Thread-safe.
+ *
+ * @param produce a Produce handler that allows every caller
+ */
+public record DeadLetterProducer(
+        int nodeId,
+        MetadataSource metadata,
+        DeadLetterPolicy policy,
+        DeadLetterAccess access,
+        ProducerIds producerIds,
+        PeerCalls peers,
+        ApiHandler produce)
+        implements DeadLetterTopics {
     /** The first version with topic ids. */
     private static final short PRODUCE_VERSION = 13;
 
@@ -38,32 +50,6 @@ public final class DeadLetterProducer implements DeadLetterTopics {
     private static final int APPEND_TIMEOUT_MS = 5_000;
     private static final Duration PEER_TIMEOUT = Duration.ofMillis(2L * APPEND_TIMEOUT_MS);
     private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-
-    private final int nodeId;
-    private final MetadataSource metadata;
-    private final DeadLetterPolicy policy;
-    private final DeadLetterAccess access;
-    private final ProducerIds producerIds;
-    private final PeerCalls peers;
-    private final ApiHandler produce;
-
-    /** @param produce a Produce handler that allows every caller */
-    public DeadLetterProducer(
-            int nodeId,
-            MetadataSource metadata,
-            DeadLetterPolicy policy,
-            DeadLetterAccess access,
-            ProducerIds producerIds,
-            PeerCalls peers,
-            ApiHandler produce) {
-        this.nodeId = nodeId;
-        this.metadata = metadata;
-        this.policy = policy;
-        this.access = access;
-        this.producerIds = producerIds;
-        this.peers = peers;
-        this.produce = produce;
-    }
 
     public void addTo(PeerHandlers handlers) {
         handlers.respond(ReplicationApis.DEAD_LETTERS, DeadLetterRequest.class, request -> appendLocally(request)

@@ -22,13 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles AlterShareGroupOffsets, which sets the start offsets of an empty group. Creates a missing group, even without topics. */
-final class AlterShareGroupOffsetsHandler
+record AlterShareGroupOffsetsHandler(ShareOffsetHandlers broker)
         implements RespondingHandler<AlterShareGroupOffsetsRequestData, AlterShareGroupOffsetsResponseData> {
-    private final ShareOffsetHandlers broker;
-
-    AlterShareGroupOffsetsHandler(ShareOffsetHandlers broker) {
-        this.broker = broker;
-    }
 
     @Override
     public CompletableFuture<AlterShareGroupOffsetsResponseData> respond(

@@ -16,13 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles DeleteShareGroupOffsets, which deletes the queues of an empty group in some topics. */
-final class DeleteShareGroupOffsetsHandler
+record DeleteShareGroupOffsetsHandler(ShareOffsetHandlers broker)
         implements RespondingHandler<DeleteShareGroupOffsetsRequestData, DeleteShareGroupOffsetsResponseData> {
-    private final ShareOffsetHandlers broker;
-
-    DeleteShareGroupOffsetsHandler(ShareOffsetHandlers broker) {
-        this.broker = broker;
-    }
 
     @Override
     public CompletableFuture<DeleteShareGroupOffsetsResponseData> respond(

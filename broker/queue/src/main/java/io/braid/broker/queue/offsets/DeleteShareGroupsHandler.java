@@ -14,16 +14,9 @@ import org.apache.kafka.common.requests.ApiError;
  * Extends DeleteGroups to share groups, which the coordinator's handler authorizes and then reports as not empty. A group
  * is removed only after all shards have deleted its queues, so a failed deletion can be repeated.
  */
-final class DeleteShareGroupsHandler implements RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
-    private final ShareOffsetHandlers broker;
-    private final RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> otherGroups;
-
-    DeleteShareGroupsHandler(
-            ShareOffsetHandlers broker,
-            RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> otherGroups) {
-        this.broker = broker;
-        this.otherGroups = otherGroups;
-    }
+record DeleteShareGroupsHandler(
+        ShareOffsetHandlers broker, RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> otherGroups)
+        implements RespondingHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
 
     @Override
     public CompletableFuture<DeleteGroupsResponseData> respond(

@@ -31,18 +31,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** Handles DescribeShareGroupOffsets, with lag (KIP-1226). Only the shard leaders are involved, so any broker can serve it. */
-final class DescribeShareGroupOffsetsHandler
+record DescribeShareGroupOffsetsHandler(ShareOffsetHandlers broker)
         implements ChargingHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
     private static final int UNKNOWN = -1;
 
     /** The heap of one partition's entry in the response. */
     private static final int PARTITION_BYTES = 56;
-
-    private final ShareOffsetHandlers broker;
-
-    DescribeShareGroupOffsetsHandler(ShareOffsetHandlers broker) {
-        this.broker = broker;
-    }
 
     @Override
     public CompletableFuture<DescribeShareGroupOffsetsResponseData> respond(

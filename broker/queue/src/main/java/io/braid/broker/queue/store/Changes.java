@@ -43,7 +43,7 @@ public final class Changes {
             if (!part.removed) {
                 puts.add(part.toRow());
             } else if (part.written) {
-                rows.add(new Row(part.table(), part.key(), NO_FIELDS));
+                rows.add(part.row(NO_FIELDS));
             }
             part.written = !part.removed;
             part.changed = false;

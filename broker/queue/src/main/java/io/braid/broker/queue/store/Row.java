@@ -2,8 +2,13 @@ package io.braid.broker.queue.store;
 
 import java.util.Arrays;
 
-/** One row of a queue's stored state, or its deletion. {@code QueueRecordFormat} lists the fields. Immutable. */
-public final class Row {
+/**
+ * One row of a queue's stored state, or its deletion. {@code QueueRecordFormat} lists the fields. Immutable.
+ *
+ * @param fields none for a deletion; the row takes ownership of the array
+ */
+@SuppressWarnings("ArrayRecordComponent") // never modified or compared
+public record Row(Table table, long key, long... fields) {
     /** The kinds of rows. The ordinals are stored. */
     public enum Table {
         POSITION,
@@ -14,25 +19,6 @@ public final class Row {
         DEAD_LETTER_INTENT,
         DEAD_LETTER_PAGE,
         REDRIVE
-    }
-
-    private final Table table;
-    private final long key;
-    private final long[] fields;
-
-    /** @param fields none for a deletion; the row takes ownership of the array */
-    public Row(Table table, long key, long... fields) {
-        this.table = table;
-        this.key = key;
-        this.fields = fields;
-    }
-
-    public Table table() {
-        return table;
-    }
-
-    public long key() {
-        return key;
     }
 
     public int width() {

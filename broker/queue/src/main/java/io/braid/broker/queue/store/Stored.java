@@ -6,14 +6,13 @@ public abstract class Stored {
     boolean written;
     boolean removed;
 
-    protected abstract Row.Table table();
-
-    protected abstract long key();
+    /** Returns a row with this part's table and key. */
+    protected abstract Row row(long[] fields);
 
     protected abstract long[] fields();
 
     public final Row toRow() {
-        return new Row(table(), key(), fields());
+        return row(fields());
     }
 
     /** Records that this part was created from a stored row. */
