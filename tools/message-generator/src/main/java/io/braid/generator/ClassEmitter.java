@@ -4,6 +4,7 @@ import io.braid.generator.Declaration.Field;
 import io.braid.generator.Declaration.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Emits the Java type of a message, record, union or enum, with its nested types. */
 record ClassEmitter(Types types, Declaration type, JavaSource out) {
@@ -59,6 +60,25 @@ record ClassEmitter(Types types, Declaration type, JavaSource out) {
                 comments,
                 "public record " + type.name + "(" + types.parameters(type.fields) + ")" + implemented + " {");
         new CreatorEmitter(types, type, out).emitForRecord();
+        if (type.strict && type.fields.stream().anyMatch(field -> field.type().equals("bytes"))) {
+            contentEquality();
+        }
+    }
+
+    /** The hash omits the byte arrays, which can be large. */
+    private void contentEquality() {
+        String same = type.fields.stream()
+                .map(field -> " && Objects.deepEquals(this.%1$s, that.%1$s)".formatted(field.name()))
+                .collect(Collectors.joining());
+        out.override(
+                "public boolean equals(Object other) {",
+                "return other instanceof " + type.name + " that" + same + ";",
+                "}");
+        List<Field> hashed = type.fields.stream()
+                .filter(field -> !field.type().equals("bytes"))
+                .toList();
+        out.override(
+                "public int hashCode() {", "return Objects.hash(" + JavaSource.join(hashed, Field::name) + ");", "}");
     }
 
     private void unionInterface() {

@@ -14,6 +14,9 @@ record CodecsEmitter(Types types, JavaSource out) {
                     "public static void write%s(ByteWriter out, %s value) {"
                             .formatted(type.codecName(), type.javaName()));
             write(type);
+            if (type.flexible) {
+                out.add("out.writeNoTaggedFields();");
+            }
             out.add("}");
             out.member(
                     List.of(), "public static %s read%s(ByteReader in) {".formatted(type.javaName(), type.codecName()));
@@ -45,11 +48,19 @@ record CodecsEmitter(Types types, JavaSource out) {
 
     private void read(Declaration type) {
         switch (type.kind) {
-            case RECORD ->
-                out.add("return new " + type.javaName() + "(" + JavaSource.join(type.fields, this::component) + ");");
+            case RECORD -> readRecord(type);
             case UNION -> out.add("return read" + type.codecName() + "OfType(in.readVarint(), in);");
             case ENUM -> readEnum(type);
             default -> out.add("return " + type.read + ";");
+        }
+    }
+
+    private void readRecord(Declaration type) {
+        String value = "new " + type.javaName() + "(" + JavaSource.join(type.fields, this::component) + ");";
+        if (type.flexible) {
+            out.add("var value = " + value, "in.skipTaggedFields();", "return value;");
+        } else {
+            out.add("return " + value);
         }
     }
 

@@ -53,13 +53,13 @@ record CreatorEmitter(Types types, Declaration type, JavaSource out) {
         }
     }
 
-    /** Copies collections and checks the requirements. Cases and local records also reject null. */
+    /** Copies collections and checks the requirements. Cases, local and strict records also reject null. */
     private List<String> compactConstructor() {
         List<String> statements = new ArrayList<>();
         for (Field field : type.fields) {
             if (!types.stored(field).equals(field.name())) {
                 statements.add(field.name() + " = " + types.stored(field) + ";");
-            } else if ((type.caseNumber.isPresent() || type.local)
+            } else if ((type.caseNumber.isPresent() || type.local || type.strict)
                     && !types.of(field).isPrimitive()) {
                 statements.add("Objects.requireNonNull(" + field.name() + ");");
             }

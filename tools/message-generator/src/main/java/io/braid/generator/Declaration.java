@@ -91,6 +91,12 @@ final class Declaration {
     /** Whether the record is never encoded, so that its fields can have any Java type. */
     boolean local;
 
+    /** Whether the record rejects null, and compares its byte arrays by content. */
+    boolean strict;
+
+    /** Whether the record's encoding ends with a list of tagged fields, which is written empty and skipped. */
+    boolean flexible;
+
     boolean isAbstract;
     Optional<String> apiKey = Optional.empty();
     String base = "VendorMessage";

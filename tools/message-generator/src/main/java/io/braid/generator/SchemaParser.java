@@ -30,7 +30,7 @@ final class SchemaParser {
     private static final String NAME = "(?<name>[A-Z][\\w.]*)";
     private static final String MESSAGE =
             "(?<abstract>abstract )?message " + NAME + "(?:\\((?<key>[\\w.]+)\\))?(?: extends (?<base>\\w+))?" + BODY;
-    private static final String RECORD = "(?:(?<external>external )|(?<local>local ))?record " + NAME
+    private static final String RECORD = "(?:(?<external>external )|(?<local>local )|(?<strict>strict ))?record " + NAME
             + "(?: as (?<java>\\S+))?(?: implements (?<interface>\\S+))?" + INITIAL + BODY;
     private static final String UNION = "(?<external>external )?union " + NAME + " \"(?<description>.+)\" \\{";
     private static final String CASE = "case (?<number>\\d+) " + NAME + BODY;
@@ -140,6 +140,7 @@ final class SchemaParser {
             type.javaType = group("java").orElse(type.name);
             type.implemented = group("interface");
             type.local = group("local").isPresent();
+            type.strict = group("strict").isPresent();
         } else if (matches(UNION)) {
             type = create.apply(Kind.UNION);
             type.external = group("external").isPresent();
@@ -198,6 +199,8 @@ final class SchemaParser {
             version(type);
         } else if (type.caseNumber.isPresent() && matches("(\\w+): (.+)")) {
             implementation(type, match.group(1), match.group(2));
+        } else if (type.caseNumber.isEmpty() && matches("flexible")) {
+            type.flexible = true;
         } else if (!type.external && matches("require (.+)")) {
             type.requirements.add(match.group(1));
         } else {
@@ -233,7 +236,7 @@ final class SchemaParser {
                     keyword(Creator.Style.class, match.group("style")),
                     group("name").orElse(type.name),
                     split("arguments", ", ")));
-        } else if (type.outer.isEmpty() && matches("(external|record|enum|custom) .*")) {
+        } else if (type.outer.isEmpty() && matches("(external|strict|record|enum|custom) .*")) {
             type.nested.add(declaration(type.schema, Optional.of(type)));
         } else {
             Field field = field(type);

@@ -45,6 +45,24 @@ class MessageGeneratorTest {
     }
 
     @Test
+    void aStrictRecordRejectsNullAndComparesBytesByContent() throws IOException {
+        generate("strict record A {;string name;bytes data;}");
+
+        assertThat(source("A"))
+                .content()
+                .containsSubsequence("requireNonNull(name)", "deepEquals(this.data, that.data)", "Objects.hash(name)");
+    }
+
+    @Test
+    void aFlexibleRecordEndsWithTaggedFields() throws IOException {
+        generate("record A {;varint x;flexible;}");
+
+        assertThat(source("TestCodecs"))
+                .content()
+                .containsSubsequence("writeVarint", "writeNoTaggedFields", "readVarint", "skipTaggedFields");
+    }
+
+    @Test
     void aSecondBuildRewritesOnlyChangedClassesAndDeletesObsoleteOnes() throws IOException {
         generate("message Kept {};message Changed {};message Removed {}");
         FileTime earlier = FileTime.fromMillis(1_000_000);

@@ -30,6 +30,7 @@ public final class ClassicGroup implements Group {
     static final String CONSUMER = "consumer";
 
     private static final int GROUP_BYTES = 1000;
+    private static final int WRITTEN_MEMBER_BYTES = 80;
 
     private final String groupId;
     private final Map<String, ClassicMember> members = new LinkedHashMap<>();
@@ -121,7 +122,21 @@ public final class ClassicGroup implements Group {
 
     /** Returns the memory that applying the record would add. */
     long growth(ClassicGroupChanged record) {
-        return record.bytes() - writtenBytes;
+        return bytesOf(record) - writtenBytes;
+    }
+
+    /** Returns the estimated heap usage of a record, which can outlive the members that it describes. */
+    private static long bytesOf(ClassicGroupChanged record) {
+        long bytes = Footprint.of(record.protocolType()) + Footprint.of(record.protocol());
+        for (ClassicGroupChanged.Member member : record.members()) {
+            bytes += WRITTEN_MEMBER_BYTES
+                    + Footprint.of(member.memberId())
+                    + Footprint.of(member.instanceId())
+                    + Footprint.of(member.clientId())
+                    + member.metadata().length
+                    + member.assignment().length;
+        }
+        return bytes;
     }
 
     @Override
@@ -204,7 +219,7 @@ public final class ClassicGroup implements Group {
 
     void apply(ClassicGroupChanged record) {
         written = record;
-        writtenBytes = record.bytes();
+        writtenBytes = bytesOf(record);
         generation = record.generation();
         protocolType = record.protocolType();
         protocol = record.protocol();
@@ -218,8 +233,7 @@ public final class ClassicGroup implements Group {
             ClassicMember member = before.get(of.memberId());
             if (member == null) {
                 member = new ClassicMember(of.memberId(), of.instanceId());
-                List<ClassicMember.Protocol> protocols =
-                        List.of(new ClassicMember.Protocol(record.protocol(), of.metadata()));
+                List<ClassicProtocol> protocols = List.of(new ClassicProtocol(record.protocol(), of.metadata()));
                 member.update(
                         of.clientId(), of.clientHost(), of.rebalanceTimeoutMs(), of.sessionTimeoutMs(), protocols);
             }

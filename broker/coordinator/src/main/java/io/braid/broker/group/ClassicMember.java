@@ -3,7 +3,6 @@ package io.braid.broker.group;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.Reply;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,24 +13,6 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 
 /** A member of a classic group. Owned by its group. */
 public final class ClassicMember {
-    /** A protocol that the member supports, such as a consumer assignor, with the member's metadata for it. */
-    @SuppressWarnings("ArrayRecordComponent") // compared by content, never changed
-    public record Protocol(String name, byte[] metadata) {
-        public Protocol {
-            Objects.requireNonNull(name);
-            Objects.requireNonNull(metadata);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof Protocol that && name.equals(that.name) && Arrays.equals(metadata, that.metadata);
-        }
-
-        @Override
-        public int hashCode() {
-            return name.hashCode();
-        }
-    }
 
     static final byte[] EMPTY_BYTES = {};
 
@@ -44,7 +25,7 @@ public final class ClassicMember {
     private String clientHost;
     private int rebalanceTimeoutMs;
     private int sessionTimeoutMs;
-    private List<Protocol> protocols;
+    private List<ClassicProtocol> protocols;
     private byte[] assignment = EMPTY_BYTES;
 
     // Transient state, lost on restart.
@@ -88,7 +69,7 @@ public final class ClassicMember {
     }
 
     /** Returns the supported protocols in order of preference. After a restart, only the selected one is known. */
-    public List<Protocol> protocols() {
+    public List<ClassicProtocol> protocols() {
         return protocols;
     }
 
@@ -97,7 +78,7 @@ public final class ClassicMember {
         return protocols.stream()
                 .filter(p -> p.name().equals(protocol))
                 .findFirst()
-                .map(Protocol::metadata);
+                .map(ClassicProtocol::metadata);
     }
 
     /** Returns the assignment in the current generation, or an empty array if there is none yet. */
@@ -106,7 +87,7 @@ public final class ClassicMember {
     }
 
     /** Stores the settings with which the member has joined. */
-    void update(String id, String host, int rebalanceMs, int sessionMs, List<Protocol> supported) {
+    void update(String id, String host, int rebalanceMs, int sessionMs, List<ClassicProtocol> supported) {
         clientId = id;
         clientHost = host;
         rebalanceTimeoutMs = rebalanceMs;
@@ -118,10 +99,10 @@ public final class ClassicMember {
         assignment = given;
     }
 
-    public static List<Protocol> protocolsOf(JoinGroupRequestProtocolCollection requested) {
-        List<Protocol> protocols = new ArrayList<>();
+    public static List<ClassicProtocol> protocolsOf(JoinGroupRequestProtocolCollection requested) {
+        List<ClassicProtocol> protocols = new ArrayList<>();
         for (JoinGroupRequestProtocol p : requested) {
-            protocols.add(new Protocol(p.name(), p.metadata()));
+            protocols.add(new ClassicProtocol(p.name(), p.metadata()));
         }
         return protocols;
     }
@@ -132,9 +113,9 @@ public final class ClassicMember {
     }
 
     static long bytesOf(
-            String memberId, String instanceId, String clientId, String clientHost, List<Protocol> protocols) {
+            String memberId, String instanceId, String clientId, String clientHost, List<ClassicProtocol> protocols) {
         long topicBytes = 0;
-        for (Protocol protocol : protocols) {
+        for (ClassicProtocol protocol : protocols) {
             topicBytes = Math.max(topicBytes, SubscribedTopics.estimate(protocol.metadata()));
         }
         return MEMBER_BYTES
@@ -147,9 +128,9 @@ public final class ClassicMember {
     }
 
     /** Returns the estimated heap usage of a list of protocols. */
-    public static long bytesOf(List<Protocol> protocols) {
+    public static long bytesOf(List<ClassicProtocol> protocols) {
         long bytes = 0;
-        for (Protocol protocol : protocols) {
+        for (ClassicProtocol protocol : protocols) {
             bytes += PROTOCOL_BYTES + Footprint.of(protocol.name()) + protocol.metadata().length;
         }
         return bytes;

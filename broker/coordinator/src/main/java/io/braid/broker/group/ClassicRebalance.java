@@ -158,7 +158,7 @@ final class ClassicRebalance {
     String selectProtocol(ClusterImage image) {
         Map<String, Integer> votes = new LinkedHashMap<>();
         for (ClassicMember member : group.members()) {
-            for (ClassicMember.Protocol protocol : member.protocols()) {
+            for (ClassicProtocol protocol : member.protocols()) {
                 if (allSupport(protocol.name())) {
                     votes.merge(protocol.name(), 1, Integer::sum);
                     break;

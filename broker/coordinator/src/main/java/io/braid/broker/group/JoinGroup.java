@@ -23,7 +23,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
 
     private final RequestInfo from;
     private final GroupConfig config;
-    private final List<ClassicMember.Protocol> protocols;
+    private final List<ClassicProtocol> protocols;
 
     JoinGroup(JoinGroupRequestData request, RequestInfo from, GroupConfig config, Reply<JoinGroupResponseData> reply) {
         super(request.groupId(), request, reply);
@@ -215,7 +215,7 @@ final class JoinGroup extends GroupCall<JoinGroupRequestData, JoinGroupResponseD
                     || group.protocolType().equals(request().protocolType());
         }
         return group.protocolType().equals(request().protocolType())
-                && protocols.stream().map(ClassicMember.Protocol::name).anyMatch(name -> others.stream()
+                && protocols.stream().map(ClassicProtocol::name).anyMatch(name -> others.stream()
                         .allMatch(member -> member.metadata(name).isPresent()));
     }
 

@@ -6,7 +6,6 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.UnknownFormatException;
-import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -99,9 +98,9 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
         ByteWriter out = new ByteWriter(64);
         out.writeByte(VERSION);
         if (record instanceof OffsetCommitted committed) {
-            writeOffset(out, committed.offset());
+            GroupCodecs.writeCommittedOffset(out, committed.offset());
         } else if (record instanceof ClassicGroupChanged changed) {
-            writeGroup(out, changed);
+            GroupCodecs.writeClassicGroupChanged(out, changed);
         } else if (record instanceof ConsumerGroupRecord<?> of && !of.isTombstone()) {
             of.writeValue(out);
         } else {
@@ -115,37 +114,6 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
         out.writeString(groupId);
         out.writeUuid(topicId);
         out.writeVarint(partition);
-    }
-
-    private static void writeOffset(ByteWriter out, CommittedOffset offset) {
-        out.writeSigned(offset.offset());
-        out.writeSigned(offset.leaderEpoch());
-        out.writeString(offset.metadata());
-        out.writeSigned(offset.commitMs());
-        out.writeSigned(offset.expireMs());
-        out.writeNoTaggedFields();
-    }
-
-    private static void writeGroup(ByteWriter out, ClassicGroupChanged group) {
-        out.writeSigned(group.generation());
-        out.writeString(group.protocolType());
-        out.writeString(group.protocol());
-        out.writeString(group.leader());
-        out.writeSigned(group.changedMs());
-        out.writeList(group.members(), LegacyLayout::writeMember);
-        out.writeNoTaggedFields();
-    }
-
-    private static void writeMember(ByteWriter out, ClassicGroupChanged.Member member) {
-        out.writeString(member.memberId());
-        out.writeString(member.instanceId());
-        out.writeString(member.clientId());
-        out.writeString(member.clientHost());
-        out.writeSigned(member.rebalanceTimeoutMs());
-        out.writeSigned(member.sessionTimeoutMs());
-        out.writeBytes(member.metadata());
-        out.writeBytes(member.assignment());
-        out.writeNoTaggedFields();
     }
 
     // ---- reading
@@ -177,7 +145,7 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
         if (type == OFFSET) {
             Uuid topicId = key.readUuid();
             int partition = key.readVarint();
-            CommittedOffset offset = value == null ? null : readOffset(value);
+            CommittedOffset offset = value == null ? null : GroupCodecs.readCommittedOffset(value);
             String topic = image.get().topic(topicId).map(TopicImage::name).orElse(null);
             if (topic == null) {
                 return null;
@@ -187,41 +155,11 @@ final class LegacyLayout implements RecordLayout<GroupRecord> {
                     : new OffsetCommitted(groupId, topic, topicId, partition, offset);
         }
         if (type == CLASSIC_GROUP) {
-            return value == null ? new ClassicGroupRemoved(groupId) : readGroup(groupId, value);
+            return value == null
+                    ? new ClassicGroupRemoved(groupId)
+                    : GroupCodecs.readClassicGroupChanged(value).withGroupId(groupId);
         }
         throw new UnknownFormatException("group record", type, VERSION);
-    }
-
-    private static CommittedOffset readOffset(ByteReader in) {
-        CommittedOffset offset = new CommittedOffset(
-                in.readSigned(), in.readSignedInt(), in.readString(), in.readSigned(), in.readSigned());
-        in.skipTaggedFields();
-        return offset;
-    }
-
-    private static ClassicGroupChanged readGroup(String groupId, ByteReader in) {
-        int generation = in.readSignedInt();
-        String protocolType = in.readString();
-        String protocol = in.readString();
-        String leader = in.readString();
-        long changedMs = in.readSigned();
-        List<ClassicGroupChanged.Member> members = in.readList(LegacyLayout::readMember);
-        in.skipTaggedFields();
-        return new ClassicGroupChanged(groupId, generation, protocolType, protocol, leader, changedMs, members);
-    }
-
-    private static ClassicGroupChanged.Member readMember(ByteReader in) {
-        ClassicGroupChanged.Member member = new ClassicGroupChanged.Member(
-                in.readString(),
-                in.readString(),
-                in.readString(),
-                in.readString(),
-                in.readSignedInt(),
-                in.readSignedInt(),
-                in.readBytes(),
-                in.readBytes());
-        in.skipTaggedFields();
-        return member;
     }
 
     private static void expectVersion(ByteReader in) {

@@ -3,7 +3,7 @@ package io.braid.broker.group.consumer;
 import io.braid.broker.group.ClassicGroup;
 import io.braid.broker.group.ClassicGroupChanged;
 import io.braid.broker.group.ClassicMember;
-import io.braid.broker.group.ClassicMember.Protocol;
+import io.braid.broker.group.ClassicProtocol;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.assignment.ClassicConsumerCodec;
 import io.braid.broker.group.assignment.PartitionSet;
@@ -146,8 +146,8 @@ final class ClassicConversion {
     }
 
     /** Moves the selected protocol to the front, because that is the name that the member received. */
-    private static List<Protocol> first(List<Protocol> protocols, String chosen) {
-        List<Protocol> ordered = new ArrayList<>();
+    private static List<ClassicProtocol> first(List<ClassicProtocol> protocols, String chosen) {
+        List<ClassicProtocol> ordered = new ArrayList<>();
         protocols.stream().filter(p -> p.name().equals(chosen)).forEach(ordered::add);
         protocols.stream().filter(p -> !p.name().equals(chosen)).forEach(ordered::add);
         return ordered;
@@ -155,7 +155,7 @@ final class ClassicConversion {
 
     private static String sharedProtocol(List<Member> members) {
         return members.get(0).subscription().classic().orElseThrow().protocols().stream()
-                .map(Protocol::name)
+                .map(ClassicProtocol::name)
                 .filter(name -> members.stream()
                         .allMatch(m -> m.subscription().classic().orElseThrow().protocols().stream()
                                 .anyMatch(p -> p.name().equals(name))))

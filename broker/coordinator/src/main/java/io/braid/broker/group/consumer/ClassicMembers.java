@@ -1,7 +1,7 @@
 package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.ClassicMember;
-import io.braid.broker.group.ClassicMember.Protocol;
+import io.braid.broker.group.ClassicProtocol;
 import io.braid.broker.group.ClassicResponses;
 import io.braid.broker.group.DecisionContext;
 import io.braid.broker.group.RequestInfo;
@@ -41,7 +41,7 @@ record ClassicMembers(GroupUpdater updater, ServerAssignedGroup group, DecisionC
      * reveal their partitions.
      */
     JoinGroupResponseData join(JoinGroupRequestData request, RequestInfo from) {
-        List<Protocol> protocols = ClassicMember.protocolsOf(request.protocols());
+        List<ClassicProtocol> protocols = ClassicMember.protocolsOf(request.protocols());
         String instanceId = Objects.requireNonNullElse(request.groupInstanceId(), "");
         Member present = instanceId.isEmpty() ? group.member(request.memberId()) : group.memberOfInstance(instanceId);
         Optional<ClassicConsumerCodec.Subscription> decoded = protocols.isEmpty()
@@ -127,14 +127,15 @@ record ClassicMembers(GroupUpdater updater, ServerAssignedGroup group, DecisionC
     }
 
     /** Returns whether all classic members share an assignor, which a downgrade requires. */
-    private boolean shareProtocol(String memberId, List<Protocol> protocols) {
-        Set<String> shared = protocols.stream().map(Protocol::name).collect(Collectors.toSet());
+    private boolean shareProtocol(String memberId, List<ClassicProtocol> protocols) {
+        Set<String> shared = protocols.stream().map(ClassicProtocol::name).collect(Collectors.toSet());
         for (Member member : group.members()) {
             if (!member.memberId().equals(memberId)) {
                 member.subscription()
                         .classic()
-                        .ifPresent(c -> shared.retainAll(
-                                c.protocols().stream().map(Protocol::name).toList()));
+                        .ifPresent(c -> shared.retainAll(c.protocols().stream()
+                                .map(ClassicProtocol::name)
+                                .toList()));
             }
         }
         return !shared.isEmpty();
@@ -154,7 +155,7 @@ record ClassicMembers(GroupUpdater updater, ServerAssignedGroup group, DecisionC
         if (error != Errors.NONE) {
             return new SyncGroupResponseData().setErrorCode(error.code());
         }
-        Protocol protocol = classic(member).protocols().get(0);
+        ClassicProtocol protocol = classic(member).protocols().get(0);
         if (differs(request.protocolName(), protocol.name())) {
             return new SyncGroupResponseData().setErrorCode(Errors.INCONSISTENT_GROUP_PROTOCOL.code());
         }

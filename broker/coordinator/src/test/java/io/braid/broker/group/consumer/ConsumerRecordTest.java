@@ -3,7 +3,7 @@ package io.braid.broker.group.consumer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.braid.broker.group.ClassicMember;
+import io.braid.broker.group.ClassicProtocol;
 import io.braid.broker.group.ConsumerGroupRecord;
 import io.braid.broker.group.GroupProtocols;
 import io.braid.broker.group.RecordType;
@@ -44,7 +44,7 @@ class ConsumerRecordTest {
                 List.of("a"),
                 "",
                 "",
-                Optional.of(new Classic(7, List.of(new ClassicMember.Protocol("p", new byte[] {9})))));
+                Optional.of(new Classic(7, List.of(new ClassicProtocol("p", new byte[] {9})))));
         return Stream.of(
                 Arguments.of(
                         record(RecordTypes.EPOCH, "", new GroupEpoch(300, -1, 16)),
