@@ -57,11 +57,12 @@ record BrokerContext(
         return metadata.image().topic(topicId).map(this::minInSyncReplicas).orElse(1);
     }
 
-    /** Returns the log of an internal topic. */
-    CoordinatorLog coordinatorLog(TopicImage topic, ToIntFunction<TopicImage> minInSyncReplicas) {
+    /** Returns the log of a partition of an internal topic. */
+    CoordinatorLog coordinatorLog(TopicImage topic, int partition, ToIntFunction<TopicImage> minInSyncReplicas) {
         return new ShardCoordinatorLog(
                 shards,
                 topic,
+                partition,
                 () -> metadata.image().topic(topic.name()).orElse(topic),
                 minInSyncReplicas,
                 pools.coldReads());

@@ -90,7 +90,7 @@ final class CoordinatorRole implements Component {
                         node.values(),
                         node.internalPools(),
                         node.metadata(),
-                        topic -> node.coordinatorLog(topic, node::minInSyncReplicas),
+                        (topic, partition) -> node.coordinatorLog(topic, partition, node::minInSyncReplicas),
                         this::join,
                         (broker, partitions) -> (broker == node.id() ? here : ofPeers).fetch(broker, partitions),
                         new ThreadTimer(node.runtime(), "braid-groups"),
@@ -113,8 +113,9 @@ final class CoordinatorRole implements Component {
                 node.values(),
                 node.internalPools(),
                 node.metadata(),
-                topic -> node.coordinatorLog(
+                (topic, partition) -> node.coordinatorLog(
                         topic,
+                        partition,
                         of -> TransactionService.minInSyncReplicas(
                                 node.metadata().image(), of, node.minInSyncReplicas(of))),
                 held,

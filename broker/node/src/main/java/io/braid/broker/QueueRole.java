@@ -94,9 +94,11 @@ final class QueueRole implements Component {
         });
     }
 
-    private CoordinatorLog stateLog(TopicImage topic, int shardId) {
+    private CoordinatorLog stateLog(TopicImage topic, int partition) {
+        int shardId = topic.shardOf(partition);
         return node.coordinatorLog(
                 topic,
+                partition,
                 current -> QueueStateTopic.minInSyncReplicas(
                         node.metadata().image(), current, shardId, node.minInSyncReplicas(current)));
     }

@@ -6,7 +6,7 @@ import java.util.function.LongConsumer;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * A coordinator's access to the partitions of its internal topic. Each partition has one owner thread, which runs all
+ * A coordinator's access to one partition of its internal topic. The partition has one owner thread, which runs all
  * its tasks and callbacks in order. With {@link #runHere}, another thread briefly takes its place.
  */
 public interface CoordinatorLog {
@@ -14,41 +14,41 @@ public interface CoordinatorLog {
      * Runs a task on the partition's thread, passing the time in milliseconds. Returns false, without running the task,
      * if the thread is not on this broker or its queue is full. Callable from any thread.
      */
-    boolean run(int partition, LongConsumer task);
+    boolean run(LongConsumer task);
 
     /** Like {@link #run}, but lets the appends that are waiting complete first. Must be called on the partition's thread. */
-    boolean runAfterAppends(int partition, LongConsumer task);
+    boolean runAfterAppends(LongConsumer task);
 
     /** Runs a short task in place of the partition's thread if that is idle, and otherwise returns false. Callable from any thread. */
-    boolean runHere(int partition, LongConsumer task);
+    boolean runHere(LongConsumer task);
 
     /**
      * Runs a task on the partition's thread even if the partition has left this broker. Callable from any thread; may
      * block while the queue is full.
      */
-    void runUnconditionally(int partition, LongConsumer task);
+    void runUnconditionally(LongConsumer task);
 
     /**
      * Appends a record batch and calls {@code done} on the partition's thread when it commits or fails. Batches are
      * appended and completed in order. Must be called on the partition's thread.
      */
-    void append(int partition, ByteBuffer batch, AppendCallback done);
+    void append(ByteBuffer batch, AppendCallback done);
 
     /**
      * Passes the record batches of the partition to {@code sink}, on a thread that may block on disk I/O. May omit the
      * batches below {@code fromOffset}.
      */
-    void read(int partition, long fromOffset, Sink sink);
+    void read(long fromOffset, Sink sink);
 
     /**
-     * Returns this broker's records of a partition, also on a follower. Blocks.
+     * Returns this broker's records of the partition, also on a follower. Blocks.
      *
      * @throws IOException if the replica is unavailable
      */
-    ReplicaRecords replica(int partition) throws IOException;
+    ReplicaRecords replica() throws IOException;
 
     /** Asynchronously deletes all records below {@code offset}. Callable from any thread. */
-    void deleteBefore(int partition, long offset);
+    void deleteBefore(long offset);
 
     /** Receives the result of an append: the batch's base offset and the next offset, both -1 after an error. */
     @FunctionalInterface

@@ -116,28 +116,28 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         this.image = image;
         this.workers = workers;
         this.events = events;
-        this.requests = new SlicedRequests<>(this::handle, task -> log.runAfterAppends(partition, task));
+        this.requests = new SlicedRequests<>(this::handle, log::runAfterAppends);
     }
 
     // ---- calls from other threads
 
     /** Starts loading. Call once, from any thread. */
     public void start() {
-        if (!log.run(partition, this::load)) {
+        if (!log.run(this::load)) {
             wakeMs = 0; // The shard is offline or busy, so the timer starts the load.
         }
     }
 
     /** Fails all waiting requests after leadership is lost or when the node stops. Callable from any thread. */
     public void close() {
-        log.runUnconditionally(partition, nowMs -> unload(Errors.NOT_COORDINATOR, Phase.CLOSED));
+        log.runUnconditionally(nowMs -> unload(Errors.NOT_COORDINATOR, Phase.CLOSED));
     }
 
     /** Passes a request to the core, or rejects it. Callable from any thread. */
     public void submit(Q request) {
         LongConsumer task = nowMs -> requests.submit(request, nowMs);
-        boolean ranHere = smallState && request.isSmall() && log.runHere(partition, task);
-        if (!ranHere && !log.run(partition, task)) {
+        boolean ranHere = smallState && request.isSmall() && log.runHere(task);
+        if (!ranHere && !log.run(task)) {
             request.reject(Errors.COORDINATOR_NOT_AVAILABLE);
         }
     }
@@ -153,7 +153,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     }
 
     private void runIfActive(LongConsumer task) {
-        log.run(partition, nowMs -> {
+        log.run(nowMs -> {
             if (phase == Phase.ACTIVE) {
                 guarded(() -> task.accept(nowMs));
             }
@@ -167,7 +167,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
      *     skip
      */
     public void inspect(boolean omitTooLarge, Consumer<C> query, Consumer<Errors> otherwise) {
-        boolean submitted = log.run(partition, nowMs -> {
+        boolean submitted = log.run(nowMs -> {
             if (phase == Phase.ACTIVE) {
                 try {
                     query.accept(core);
@@ -196,7 +196,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     public void poll(long nowMs) {
         if (wakeMs <= nowMs && !tickScheduled) {
             tickScheduled = true;
-            if (!log.run(partition, this::tick)) {
+            if (!log.run(this::tick)) {
                 tickScheduled = false;
             }
         }
@@ -220,7 +220,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
         boolean discard = discardsCheckpoint;
         discardsCheckpoint = false;
-        loader = new PartitionLoader<>(partition, log, format, core, account, this);
+        loader = new PartitionLoader<>(log, format, core, account, this);
         loader.start(discard);
     }
 
@@ -249,8 +249,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     void onLoaded(PartitionLoader.Result result, long nowMs) {
         cancelLoader();
-        PartitionWriter<R, Q> started =
-                new PartitionWriter<>(partition, log, format, core, account, result, image, this);
+        PartitionWriter<R, Q> started = new PartitionWriter<>(log, format, core, account, result, image, this);
         writer = started;
         account.endLoad();
         core.onLoaded(image.get(), nowMs);
@@ -381,7 +380,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             result = computation.compute();
         } catch (RuntimeException | StackOverflowError e) {
             computation.fail(Errors.COORDINATOR_NOT_AVAILABLE);
-            log.runUnconditionally(partition, nowMs -> {
+            log.runUnconditionally(nowMs -> {
                 if (startedIn == incarnation) { // A discarded core's writes fail once another core has its files.
                     LOG.error("event=coordinator_computation_failed topic={} partition={}", name, partition, e);
                     discardsCheckpoint = computation.kind() == Computation.Kind.READING;
@@ -390,7 +389,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
             });
             return;
         }
-        log.runUnconditionally(partition, nowMs -> onComputed(startedIn, result, nowMs));
+        log.runUnconditionally(nowMs -> onComputed(startedIn, result, nowMs));
     }
 
     private void onComputed(int startedIn, Q result, long nowMs) {

@@ -29,7 +29,6 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
             long records,
             boolean outdated) {}
 
-    private final int partition;
     private final CoordinatorLog log;
     private final RecordFormat<R> format;
     private final CoordinatorCore<R, Q> core;
@@ -46,13 +45,11 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
     private volatile boolean cancelled;
 
     PartitionLoader(
-            int partition,
             CoordinatorLog log,
             RecordFormat<R> format,
             CoordinatorCore<R, Q> core,
             MemoryAccount account,
             CoordinatorPartition<?, R, Q> host) {
-        this.partition = partition;
         this.log = log;
         this.format = format;
         this.core = core;
@@ -86,7 +83,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
 
     private void readLog() {
         restored = core.restoredPosition().orElse(null);
-        log.read(partition, restored == null ? 0 : restored.baseOffset(), new RecordSink<>(format, restored, this));
+        log.read(restored == null ? 0 : restored.baseOffset(), new RecordSink<>(format, restored, this));
     }
 
     private void replay(List<R> records, long nowMs) {
@@ -112,7 +109,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
     /** Queues records to be applied in order, after which {@code applied} runs. Returns false if they cannot be queued. */
     boolean apply(List<R> records, Runnable applied) {
         return !cancelled
-                && log.run(partition, nowMs -> {
+                && log.run(nowMs -> {
                     if (!cancelled) {
                         host.guarded(() -> replay(records, nowMs));
                     }
@@ -145,7 +142,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
 
     /** Runs the step even while the shard is being reopened, because the load would otherwise never end. */
     private void unlessCancelled(LongConsumer step) {
-        log.runUnconditionally(partition, nowMs -> {
+        log.runUnconditionally(nowMs -> {
             if (!cancelled) {
                 step.accept(nowMs);
             }

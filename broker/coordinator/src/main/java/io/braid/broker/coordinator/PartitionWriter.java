@@ -37,7 +37,6 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         private Function<LogPosition, Computation<Q>> checkpoint;
     }
 
-    private final int partition;
     private final CoordinatorLog log;
     private final CoordinatorCore<R, Q> core;
     private final MemoryAccount account;
@@ -58,7 +57,6 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
     private boolean closed;
 
     PartitionWriter(
-            int partition,
             CoordinatorLog log,
             RecordFormat<R> format,
             CoordinatorCore<R, Q> core,
@@ -66,7 +64,6 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
             PartitionLoader.Result loaded,
             Supplier<ClusterImage> image,
             CoordinatorPartition<?, R, Q> host) {
-        this.partition = partition;
         this.log = log;
         this.core = core;
         this.account = account;
@@ -123,7 +120,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         account.setQueued(inFlightBytes + batches.sizeInBytes());
         if (!flushScheduled) {
             flushScheduled = true;
-            if (!log.run(partition, this::flush)) {
+            if (!log.run(this::flush)) {
                 flush(nowMs);
             }
         }
@@ -155,7 +152,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         // An append may complete immediately, so all batches must be in flight before the first one.
 
         for (ByteBuffer batch : taken) {
-            log.append(partition, batch, (error, baseOffset, nextOffset) -> {
+            log.append(batch, (error, baseOffset, nextOffset) -> {
                 if (!closed) {
                     host.guarded(() -> appended(error, baseOffset, nextOffset, nowMs));
                 }
@@ -179,7 +176,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         flight.responses.forEach(DeferredResponse::send);
         snapshotter
                 .appended(baseOffset, nextOffset, flight.beginsSnapshot, flight.endsSnapshot)
-                .ifPresent(offset -> log.deleteBefore(partition, offset));
+                .ifPresent(offset -> log.deleteBefore(offset));
         writeSnapshotIfDue(nowMs);
         checkpointIfDue();
     }
@@ -250,7 +247,7 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
         if (!batches.isEmpty()) {
             scheduleFlush(nowMs);
         } else if (inFlight.isEmpty()) {
-            snapshotter.finishEmpty().ifPresent(offset -> log.deleteBefore(partition, offset));
+            snapshotter.finishEmpty().ifPresent(offset -> log.deleteBefore(offset));
         }
     }
 }

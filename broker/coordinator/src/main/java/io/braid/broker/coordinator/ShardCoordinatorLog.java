@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public record ShardCoordinatorLog(
         Shards shards,
         TopicImage topic,
+        int partition,
         Supplier<TopicImage> current,
         ToIntFunction<TopicImage> minInSyncReplicas,
         Executor readers)
@@ -50,32 +51,36 @@ public record ShardCoordinatorLog(
     private static final long REPLICA_TIMEOUT_MS = 10_000;
 
     @Override
-    public boolean run(int partition, LongConsumer task) {
-        return shards.run(topic.shardOf(partition), task);
+    public boolean run(LongConsumer task) {
+        return shards.run(shardId(), task);
+    }
+
+    private int shardId() {
+        return topic.shardOf(partition);
     }
 
     @Override
-    public boolean runAfterAppends(int partition, LongConsumer task) {
-        return shards.runInNextPoll(topic.shardOf(partition), task);
+    public boolean runAfterAppends(LongConsumer task) {
+        return shards.runInNextPoll(shardId(), task);
     }
 
     @Override
-    public boolean runHere(int partition, LongConsumer task) {
-        return shards.runHere(topic.shardOf(partition), task);
+    public boolean runHere(LongConsumer task) {
+        return shards.runHere(shardId(), task);
     }
 
     @Override
-    public void runUnconditionally(int partition, LongConsumer task) {
-        shards.runBlocking(topic.shardOf(partition), task);
+    public void runUnconditionally(LongConsumer task) {
+        shards.runBlocking(shardId(), task);
     }
 
     @Override
-    public void append(int partition, ByteBuffer batch, AppendCallback done) {
+    public void append(ByteBuffer batch, AppendCallback done) {
         int records = BatchHeader.count(batch, batch.position());
         PartitionAppend append = new PartitionAppend(
                 topic.id(), partition, batch, minInSyncReplicas.applyAsInt(current.get()), NO_APPEND_TIME);
         shards.appendInternal(
-                topic.shardOf(partition),
+                shardId(),
                 new AppendTask(List.of(append), true, shards.runtime().steadyMs() + COMMIT_TIMEOUT_MS, () -> {
                     boolean appended = append.error() == Errors.NONE;
                     done.done(
@@ -86,8 +91,8 @@ public record ShardCoordinatorLog(
     }
 
     @Override
-    public void deleteBefore(int partition, long offset) {
-        shards.moveLogStart(topic.shardOf(partition), topic.id(), partition, offset, (error, logStart) -> {
+    public void deleteBefore(long offset) {
+        shards.moveLogStart(shardId(), topic.id(), partition, offset, (error, logStart) -> {
             if (error != Errors.NONE) {
                 LOG.warn(
                         "event=coordinator_log_not_shortened topic={} partition={} error={}",
@@ -99,11 +104,11 @@ public record ShardCoordinatorLog(
     }
 
     @Override
-    public void read(int partition, long fromOffset, Sink sink) {
+    public void read(long fromOffset, Sink sink) {
         PartitionSnapshot[] found = new PartitionSnapshot[1];
         ColdPartitions cold = new ColdPartitions();
         shards.read(
-                topic.shardOf(partition),
+                shardId(),
                 (snapshots, removal) ->
                         snapshots.take(topic.id(), partition, -1, false, null, cold, now -> found[0] = now),
                 () -> {
@@ -185,12 +190,12 @@ public record ShardCoordinatorLog(
     }
 
     @Override
-    public ReplicaRecords replica(int partition) throws IOException {
+    public ReplicaRecords replica() throws IOException {
         PartitionSnapshot[] found = new PartitionSnapshot[1];
         ColdPartitions cold = new ColdPartitions();
         CompletableFuture<Void> taken = new CompletableFuture<>();
         shards.readInline(
-                topic.shardOf(partition),
+                shardId(),
                 (snapshots, removal) ->
                         snapshots.take(topic.id(), partition, -1, true, null, cold, now -> found[0] = now),
                 () -> taken.complete(null));

@@ -354,6 +354,12 @@ public final class ClassicGroup implements Group {
         return members.containsKey(memberId) ? Errors.NONE : Errors.UNKNOWN_MEMBER_ID;
     }
 
+    /** Like {@link #checkMember}, for a request that must also name the current generation. */
+    Errors checkGeneration(String memberId, String instanceId, int generationId) {
+        Errors error = checkMember(memberId, instanceId);
+        return error == Errors.NONE && generationId != generation ? Errors.ILLEGAL_GENERATION : error;
+    }
+
     /** Discards the group if it is empty, has no pending members, and was never written to the log. */
     void discardIfUnused(DecisionContext context) {
         if (written == null && isEmpty() && pending.isEmpty()) {
@@ -372,12 +378,9 @@ public final class ClassicGroup implements Group {
         if (generationId < 0 && !named) {
             return Errors.UNKNOWN_MEMBER_ID;
         }
-        Errors error = checkMember(memberId, instanceId);
+        Errors error = checkGeneration(memberId, instanceId, generationId);
         if (error != Errors.NONE) {
             return error;
-        }
-        if (generationId != generation) {
-            return Errors.ILLEGAL_GENERATION;
         }
         if (state == ClassicState.COMPLETING) {
             return Errors.REBALANCE_IN_PROGRESS;

@@ -124,7 +124,7 @@ final class FollowerCheckpoints implements AutoCloseable {
             this.key = key;
             this.topic = topic;
             this.partition = partition;
-            this.log = node.logs().apply(topic);
+            this.log = node.logs().apply(topic, partition);
         }
 
         void stop() {
@@ -200,7 +200,7 @@ final class FollowerCheckpoints implements AutoCloseable {
 
         private ReplicaRecords records() throws IOException {
             requireFollowing();
-            return log.replica(partition);
+            return log.replica();
         }
 
         private OffsetFiles acquire() throws IOException {

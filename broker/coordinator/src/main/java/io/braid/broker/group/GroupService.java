@@ -35,7 +35,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,7 +47,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
     /**
      * The dependencies that the node provides.
      *
-     * @param logs returns the log of the offsets topic
+     * @param logs returns the log of a partition of the offsets topic
      * @param joins adds offsets partitions to transactions
      * @param timer closed with the service
      * @param workers compute assignments, and read and write stored offsets
@@ -58,7 +57,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
             ConfigValues values,
             PoolPolicy pools,
             MetadataSource metadata,
-            Function<TopicImage, CoordinatorLog> logs,
+            BiFunction<TopicImage, Integer, CoordinatorLog> logs,
             TransactionJoins joins,
             HighWatermarks highWatermarks,
             ThreadTimer timer,
@@ -100,7 +99,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                 (topic, partition) -> new CoordinatorPartition<>(
                         TOPIC,
                         partition,
-                        node.logs().apply(topic),
+                        node.logs().apply(topic, partition),
                         node.memory(),
                         account -> cores.apply(account, new OffsetStore(node.storage(), leaseFiles(topic, partition))),
                         codec,

@@ -21,12 +21,9 @@ record Heartbeat(HeartbeatRequestData request) {
     }
 
     private Errors beat(DecisionContext context, ClassicGroup group) {
-        Errors error = group.checkMember(request.memberId(), request.groupInstanceId());
+        Errors error = group.checkGeneration(request.memberId(), request.groupInstanceId(), request.generationId());
         if (error != Errors.NONE) {
             return error;
-        }
-        if (request.generationId() != group.generation()) {
-            return Errors.ILLEGAL_GENERATION;
         }
         group.renewSession(group.member(request.memberId()).orElseThrow(), context.nowMs());
         if (group.unassigned().check(context)) {

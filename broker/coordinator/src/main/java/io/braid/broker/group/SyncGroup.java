@@ -62,12 +62,10 @@ public final class SyncGroup extends GroupCall<SyncGroupRequestData, SyncGroupRe
     }
 
     private Errors check(ClassicGroup group) {
-        Errors member = group.checkMember(request().memberId(), request().groupInstanceId());
+        Errors member = group.checkGeneration(
+                request().memberId(), request().groupInstanceId(), request().generationId());
         if (member != Errors.NONE) {
             return member;
-        }
-        if (request().generationId() != group.generation()) {
-            return Errors.ILLEGAL_GENERATION;
         }
         if (differs(request().protocolType(), group.protocolType())
                 || differs(request().protocolName(), group.protocol())) {

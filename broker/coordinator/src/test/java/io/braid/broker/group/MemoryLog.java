@@ -59,28 +59,28 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     @Override
-    public boolean run(int partition, LongConsumer task) {
+    public boolean run(LongConsumer task) {
         return !gone && tasks.add(task);
     }
 
     @Override
-    public boolean runAfterAppends(int partition, LongConsumer task) {
-        return run(partition, task);
+    public boolean runAfterAppends(LongConsumer task) {
+        return run(task);
     }
 
     @Override
-    public boolean runHere(int partition, LongConsumer task) {
+    public boolean runHere(LongConsumer task) {
         offeredInline++;
         return false;
     }
 
     @Override
-    public void runUnconditionally(int partition, LongConsumer task) {
+    public void runUnconditionally(LongConsumer task) {
         tasks.add(task);
     }
 
     @Override
-    public void append(int partition, ByteBuffer batch, AppendCallback done) {
+    public void append(ByteBuffer batch, AppendCallback done) {
         if (failsWith != Errors.NONE) {
             Errors error = failsWith;
             tasks.add(now -> done.done(error, -1, -1));
@@ -100,7 +100,7 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     @Override
-    public void read(int partition, long fromOffset, Sink sink) {
+    public void read(long fromOffset, Sink sink) {
         for (Stored stored : List.copyOf(batches)) {
             if (stored.baseOffset() >= startOffset
                     && !sink.batches(stored.batch().duplicate())) {
@@ -113,12 +113,12 @@ final class MemoryLog implements CoordinatorLog {
     }
 
     @Override
-    public void deleteBefore(int partition, long offset) {
+    public void deleteBefore(long offset) {
         startOffset = offset;
     }
 
     @Override
-    public ReplicaRecords replica(int partition) {
+    public ReplicaRecords replica() {
         long committed = held.isEmpty()
                 ? nextOffset
                 : batches.get(batches.size() - held.size()).baseOffset();

@@ -77,7 +77,7 @@ final class OffsetsPartition implements CoordinatorEvents {
 
     /** Advances the checkpoint of a follower that has the same log. */
     CheckpointPass.Result follow() {
-        return follow(memory, () -> log.replica(0));
+        return follow(memory, () -> log.replica());
     }
 
     CheckpointPass.Result follow(CoordinatorMemory budget, CheckpointPass.Source source) {
@@ -88,7 +88,7 @@ final class OffsetsPartition implements CoordinatorEvents {
                             budget,
                             account -> newCore(account, storage.forFollowers(), followerFiles),
                             world.image())
-                    .run(log.replica(0).highWatermark());
+                    .run(log.replica().highWatermark());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

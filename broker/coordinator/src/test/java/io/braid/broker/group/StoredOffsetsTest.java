@@ -397,7 +397,7 @@ class StoredOffsetsTest {
                         partition.failOver();
                         partition.settle();
                     }
-                    return partition.log.replica(0);
+                    return partition.log.replica();
                 }))
                 .rootCause()
                 .hasMessageContaining("taken over");
@@ -437,7 +437,7 @@ class StoredOffsetsTest {
 
         assertThatThrownBy(() -> elected.follow(
                         elected.memory,
-                        () -> (elected.followerFiles.readCheckpoint().isEmpty() ? lost : elected).log.replica(0)))
+                        () -> (elected.followerFiles.readCheckpoint().isEmpty() ? lost : elected).log.replica()))
                 .hasMessageContaining("no longer has the batch");
         elected.follow();
         elected.failOver();
@@ -470,12 +470,12 @@ class StoredOffsetsTest {
     void followerDeletesTheFilesOfADeletedGroup() {
         OffsetsPartition partition = filled(LIMITS);
         CheckpointSchedule schedule = new CheckpointSchedule(REQUEST, false);
-        schedule.onPassed(partition.follow(), partition.log.replica(0));
-        assertThat(schedule.isDue(partition.log.replica(0))).isFalse();
+        schedule.onPassed(partition.follow(), partition.log.replica());
+        assertThat(schedule.isDue(partition.log.replica())).isFalse();
         partition.<DeletableGroupResult>call(reply -> new DeleteGroup("g", reply));
         partition.settle();
 
-        assertThat(schedule.isDue(partition.log.replica(0))).isTrue();
+        assertThat(schedule.isDue(partition.log.replica())).isTrue();
         assertThat(partition.follow().checkpoint()).isEmpty();
         assertThat(partition.followerFiles.runIds()).isEmpty();
     }
@@ -485,7 +485,7 @@ class StoredOffsetsTest {
         OffsetsPartition partition = filled(LIMITS);
         CoordinatorMemory small = new CoordinatorMemory(2000, 1 << 20, false);
 
-        assertThat(partition.follow(small, () -> partition.log.replica(0)).declined())
+        assertThat(partition.follow(small, () -> partition.log.replica()).declined())
                 .isTrue();
         assertThat(small.usedBytes()).isZero();
     }

@@ -82,7 +82,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     /**
      * The parts of a node that queues use.
      *
-     * @param logs returns the log of the state topic for one of its shards
+     * @param logs returns the log of a partition of the state topic
      * @param readers threads that may block on disk I/O
      * @param timer closed together with the service
      */
@@ -153,7 +153,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
         return new CoordinatorPartition<>(
                 QueueStateTopic.NAME,
                 partition,
-                node.logs().apply(topic, shardId),
+                node.logs().apply(topic, partition),
                 node.memory(),
                 account -> new QueueCore(environment, account),
                 new QueueRecordFormat(),

@@ -3,7 +3,6 @@ package io.braid.broker.group.api;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.group.GroupCoordinator;
-import io.braid.broker.group.RequestInfo;
 import io.braid.broker.handler.ChargedRows;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.ResponseMemory;
@@ -18,9 +17,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartition;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 
 /**
  * Handles OffsetFetch for one or several groups (KIP-709). Version 1 has no group-level error code, so it repeats the
@@ -29,32 +27,36 @@ import org.apache.kafka.common.protocol.Errors;
 public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
         implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final int BATCHED_VERSION = 8;
-    private static final int GROUP_ERROR_VERSION = 2;
 
     @Override
     public CompletableFuture<OffsetFetchResponseData> respond(
             Caller caller, short version, OffsetFetchRequestData request, ResponseMemory memory) {
-        RequestInfo from = GroupAccess.info(caller, version);
-        Predicate<String> topics = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
         return ChargedRows.collect(
                         requestedGroups(version, request),
                         OffsetFetchRequestGroup::groupId,
-                        group -> GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, group.groupId())
-                                ? groups.fetch(group, from, topics, request.requireStable())
-                                        .exceptionally(thrown -> failed(group, Errors.forException(thrown)))
-                                : CompletableFuture.completedFuture(failed(group, Errors.GROUP_AUTHORIZATION_FAILED)),
+                        group -> fetch(caller, version, group, request.requireStable()),
                         memory,
                         (short) Math.max(version, BATCHED_VERSION))
-                .thenApply(responses -> response(version, request, responses));
+                .thenApply(responses -> response(version, responses));
+    }
+
+    private CompletableFuture<OffsetFetchResponseGroup> fetch(
+            Caller caller, short version, OffsetFetchRequestGroup group, boolean stable) {
+        if (!GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, group.groupId())) {
+            return CompletableFuture.completedFuture(
+                    OffsetFetchResponse.groupError(group, Errors.GROUP_AUTHORIZATION_FAILED, version));
+        }
+        Predicate<String> topics = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
+        return groups.fetch(group, GroupAccess.info(caller, version), topics, stable)
+                .exceptionally(thrown -> OffsetFetchResponse.groupError(group, Errors.forException(thrown), version));
     }
 
     @Override
     public OffsetFetchResponseData failure(short version, OffsetFetchRequestData request, Errors error) {
         return response(
                 version,
-                request,
                 requestedGroups(version, request).stream()
-                        .map(group -> failed(group, error))
+                        .map(group -> OffsetFetchResponse.groupError(group, error, version))
                         .toList());
     }
 
@@ -76,50 +78,7 @@ public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
         return List.of(only);
     }
 
-    private static OffsetFetchResponseGroup failed(OffsetFetchRequestGroup group, Errors error) {
-        return new OffsetFetchResponseGroup().setGroupId(group.groupId()).setErrorCode(error.code());
-    }
-
-    private static OffsetFetchResponseData response(
-            short version, OffsetFetchRequestData request, List<OffsetFetchResponseGroup> responses) {
-        if (version >= BATCHED_VERSION) {
-            return new OffsetFetchResponseData().setGroups(responses);
-        }
-        OffsetFetchResponseGroup only = responses.get(0);
-        OffsetFetchResponseData response = new OffsetFetchResponseData();
-        if (version >= GROUP_ERROR_VERSION) {
-            response.setErrorCode(only.errorCode());
-        } else if (only.errorCode() != Errors.NONE.code()) {
-            return response.setTopics(allFailed(request, only.errorCode()));
-        }
-        only.topics().forEach(topic -> {
-            OffsetFetchResponseTopic row = new OffsetFetchResponseTopic().setName(topic.name());
-            topic.partitions().forEach(p -> row.partitions()
-                    .add(new OffsetFetchResponsePartition()
-                            .setPartitionIndex(p.partitionIndex())
-                            .setCommittedOffset(p.committedOffset())
-                            .setCommittedLeaderEpoch(p.committedLeaderEpoch())
-                            .setMetadata(p.metadata())
-                            .setErrorCode(p.errorCode())));
-            response.topics().add(row);
-        });
-        return response;
-    }
-
-    private static List<OffsetFetchResponseTopic> allFailed(OffsetFetchRequestData request, short error) {
-        List<OffsetFetchResponseTopic> topics = new ArrayList<>();
-        for (OffsetFetchRequestTopic requested : request.topics()) {
-            OffsetFetchResponseTopic row = new OffsetFetchResponseTopic().setName(requested.name());
-            for (int partition : requested.partitionIndexes()) {
-                row.partitions()
-                        .add(new OffsetFetchResponsePartition()
-                                .setPartitionIndex(partition)
-                                .setCommittedOffset(-1)
-                                .setMetadata("")
-                                .setErrorCode(error));
-            }
-            topics.add(row);
-        }
-        return topics;
+    private static OffsetFetchResponseData response(short version, List<OffsetFetchResponseGroup> groups) {
+        return new OffsetFetchResponse.Builder(groups).build(version).data();
     }
 }

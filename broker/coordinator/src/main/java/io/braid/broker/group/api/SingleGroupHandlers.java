@@ -19,16 +19,14 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
-import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.OffsetCommitRequest;
 
 /** Creates the handlers that check the permission on a request's group, and then pass the request to the coordinator. */
 public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer) {
@@ -121,21 +119,7 @@ public record SingleGroupHandlers(GroupCoordinator groups, Authorizer authorizer
                         request,
                         GroupAccess.info(caller, version),
                         GroupAccess.topics(authorizer, caller, AclOperation.READ)),
-                (version, request, error) -> commitFailed(request, error));
-    }
-
-    private static OffsetCommitResponseData commitFailed(OffsetCommitRequestData request, Errors error) {
-        OffsetCommitResponseData response = new OffsetCommitResponseData();
-        for (OffsetCommitRequestTopic requested : request.topics()) {
-            OffsetCommitResponseTopic topic =
-                    new OffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
-            requested.partitions().forEach(partition -> topic.partitions()
-                    .add(new OffsetCommitResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(error.code())));
-            response.topics().add(topic);
-        }
-        return response;
+                (version, request, error) -> OffsetCommitRequest.getErrorResponse(request, error));
     }
 
     /** Handles OffsetDelete (KIP-496). */

@@ -8,11 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
-import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
-import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
-import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Handles TxnOffsetCommit, whose offsets take effect when the producer's transaction commits. */
@@ -43,17 +41,6 @@ public record TxnOffsetCommitHandler(GroupCoordinator groups, Authorizer authori
     @Override
     public TxnOffsetCommitResponseData failure(short version, TxnOffsetCommitRequestData request, Errors error) {
         boolean crashes = error == Errors.COORDINATOR_LOAD_IN_PROGRESS && version < LOAD_IN_PROGRESS_VERSION;
-        short code = (crashes ? Errors.COORDINATOR_NOT_AVAILABLE : error).code();
-        TxnOffsetCommitResponseData response = new TxnOffsetCommitResponseData();
-        for (TxnOffsetCommitRequestTopic requested : request.topics()) {
-            TxnOffsetCommitResponseTopic topic =
-                    new TxnOffsetCommitResponseTopic().setName(requested.name()).setTopicId(requested.topicId());
-            requested.partitions().forEach(partition -> topic.partitions()
-                    .add(new TxnOffsetCommitResponsePartition()
-                            .setPartitionIndex(partition.partitionIndex())
-                            .setErrorCode(code)));
-            response.topics().add(topic);
-        }
-        return response;
+        return TxnOffsetCommitRequest.getErrorResponse(request, crashes ? Errors.COORDINATOR_NOT_AVAILABLE : error);
     }
 }

@@ -80,15 +80,7 @@ public final class PartitionSet {
     }
 
     public boolean intersects(PartitionSet other) {
-        for (int i = 0, j = 0; i < topics.length && j < other.topics.length; ) {
-            int order = topics[i].compareTo(other.topics[j]);
-            if (order == 0 && ranges[i].intersects(other.ranges[j])) {
-                return true;
-            }
-            i += order <= 0 ? 1 : 0;
-            j += order >= 0 ? 1 : 0;
-        }
-        return false;
+        return !intersect(other).isEmpty();
     }
 
     public PartitionSet intersect(PartitionSet other) {

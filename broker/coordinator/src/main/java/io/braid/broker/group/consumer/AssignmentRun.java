@@ -18,32 +18,35 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 
-/** Computes the target assignment for one group epoch from a snapshot of the group. Runs on any thread. */
-public final class AssignmentRun implements Computation<GroupRequest> {
+/**
+ * Computes the target assignment for one group epoch from a snapshot of the group. Runs on any thread.
+ *
+ * @param group only for the identity check; never read on another thread
+ */
+public record AssignmentRun(
+        AssignedGroup group,
+        String groupId,
+        int epoch,
+        List<Assignee> members,
+        long cost,
+        Supplier<Map<String, PartitionSet>> assignor)
+        implements Computation<GroupRequest> {
     /** A member at the time of the snapshot. */
     record Assignee(String memberId, String instanceId) {}
-
-    private final AssignedGroup group; // only for the identity check; never read on another thread
-    private final String groupId;
-    private final int epoch;
-    private final List<Assignee> members;
-    private final long cost;
-    private final Supplier<Map<String, PartitionSet>> assignor;
 
     /**
      * @param cost the estimated number of steps that the assignor takes
      * @param assignor returns the target of every member, by member id
      */
     public AssignmentRun(AssignedGroup group, long cost, Supplier<Map<String, PartitionSet>> assignor) {
-        this.group = group;
-        this.groupId = group.groupId();
-        this.epoch = group.epoch();
-        this.members = group.members().stream()
+        this(group, group.groupId(), group.epoch(), assigneesOf(group), cost, assignor);
+    }
+
+    private static List<Assignee> assigneesOf(AssignedGroup group) {
+        return group.members().stream()
                 .map(member ->
                         new Assignee(member.memberId(), member.subscription().instanceId()))
                 .toList();
-        this.cost = cost;
-        this.assignor = assignor;
     }
 
     static AssignmentRun of(ServerAssignedGroup group, ClusterImage image) {
@@ -95,18 +98,6 @@ public final class AssignmentRun implements Computation<GroupRequest> {
             ids.add(id);
             counts.put(id, topic.partitionCount());
         }
-    }
-
-    int epoch() {
-        return epoch;
-    }
-
-    List<Assignee> members() {
-        return members;
-    }
-
-    long cost() {
-        return cost;
     }
 
     /** Estimates the cost as the number of members, subscribed topics and ranges. */

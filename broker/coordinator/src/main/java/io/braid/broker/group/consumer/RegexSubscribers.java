@@ -2,6 +2,7 @@ package io.braid.broker.group.consumer;
 
 import io.braid.broker.group.TopicAccess;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ import java.util.function.Predicate;
 final class RegexSubscribers {
     private final Map<String, Reader> readers = new HashMap<>();
     /** The number of members per regular expression and principal. */
-    private final Map<String, Map<String, Integer>> principals = new TreeMap<>();
+    private final Map<List<String>, Integer> principals = new HashMap<>();
 
     private boolean changed;
 
@@ -45,17 +46,8 @@ final class RegexSubscribers {
     }
 
     private void count(String regex, String principal, int by) {
-        Map<String, Integer> counts = principals.computeIfAbsent(regex, any -> new TreeMap<>());
-        int before = counts.getOrDefault(principal, 0);
-        if (before + by == 0) {
-            counts.remove(principal);
-        } else {
-            counts.put(principal, before + by);
-        }
-        if (counts.isEmpty()) {
-            principals.remove(regex);
-        }
-        changed |= before == 0 || before + by == 0;
+        int members = Subscriptions.count(principals, List.of(regex, principal), by);
+        changed |= members == 0 || members == by;
     }
 
     /** Returns whether the principals of any expression have changed since the last {@link #takePermissions}. */

@@ -54,14 +54,14 @@ final class SlotMembers {
                             .filter(access.readsPrefix())
                             .isPresent();
             thresholds.put(memberId, accepts ? threshold : NEVER);
-            count(membersByThreshold, thresholds.get(memberId), 1);
+            Subscriptions.count(membersByThreshold, thresholds.get(memberId), 1);
         }
     }
 
     private void remove(String memberId) {
         Integer before = thresholds.remove(memberId);
         if (before != null) {
-            count(membersByThreshold, before, -1);
+            Subscriptions.count(membersByThreshold, before, -1);
         }
     }
 
@@ -86,7 +86,7 @@ final class SlotMembers {
     private void countOwner(Member member, int by) {
         if (member != null
                 && !(member.assigned().isEmpty() && member.pendingRevocation().isEmpty())) {
-            count(
+            Subscriptions.count(
                     ownersByKind,
                     kindOf(member.assigned().isEmpty() ? member.pendingRevocation() : member.assigned()),
                     by);
@@ -103,9 +103,5 @@ final class SlotMembers {
         return ownersByKind.isEmpty()
                 ? Uuid.ZERO_UUID
                 : ownersByKind.keySet().iterator().next();
-    }
-
-    private static <K> void count(Map<K, Integer> counts, K key, int by) {
-        counts.merge(key, by, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
     }
 }

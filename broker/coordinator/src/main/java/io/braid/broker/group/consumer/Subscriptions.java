@@ -2,6 +2,7 @@ package io.braid.broker.group.consumer;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,13 +18,13 @@ final class Subscriptions {
     /** Replaces a member's subscription. {@link MemberSubscription#NONE} represents an absent member. */
     void replace(MemberSubscription before, MemberSubscription now) {
         if (!before.topics().equals(now.topics())) {
-            before.topics().forEach(topic -> count(names, topic, -1));
-            now.topics().forEach(topic -> count(names, topic, 1));
+            before.topics().forEach(topic -> countName(names, topic, -1));
+            now.topics().forEach(topic -> countName(names, topic, 1));
         }
-        count(regexes, before.regex(), -1);
-        count(regexes, now.regex(), 1);
-        count(assignors, before.assignor(), -1);
-        count(assignors, now.assignor(), 1);
+        countName(regexes, before.regex(), -1);
+        countName(regexes, now.regex(), 1);
+        countName(assignors, before.assignor(), -1);
+        countName(assignors, now.assignor(), 1);
         regexMembers += (now.regex().isEmpty() ? 0 : 1) - (before.regex().isEmpty() ? 0 : 1);
         classicMembers +=
                 (now.classic().isPresent() ? 1 : 0) - (before.classic().isPresent() ? 1 : 0);
@@ -59,9 +60,15 @@ final class Subscriptions {
         return classicMembers;
     }
 
-    private static void count(Map<String, Integer> counts, String key, int by) {
+    private static void countName(Map<String, Integer> counts, String key, int by) {
         if (!key.isEmpty()) {
-            counts.merge(key, by, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
+            count(counts, key, by);
         }
+    }
+
+    /** Changes a reference count, and returns the result. A key without references has no entry. */
+    static <K> int count(Map<K, Integer> counts, K key, int by) {
+        return Objects.requireNonNullElse(
+                counts.merge(key, by, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b)), 0);
     }
 }

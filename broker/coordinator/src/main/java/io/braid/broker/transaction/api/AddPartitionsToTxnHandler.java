@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 
 /**
  * Handles AddPartitionsToTxn, with which clients before KIP-890 declare the partitions that they will write to. The
@@ -111,14 +112,12 @@ public record AddPartitionsToTxnHandler(
 
     private static List<AddPartitionsToTxnTransaction> transactions(
             short version, AddPartitionsToTxnRequestData request) {
-        if (version >= BATCHED_VERSION) {
-            return List.copyOf(request.transactions());
-        }
-        return List.of(new AddPartitionsToTxnTransaction()
-                .setTransactionalId(request.v3AndBelowTransactionalId())
-                .setProducerId(request.v3AndBelowProducerId())
-                .setProducerEpoch(request.v3AndBelowProducerEpoch())
-                .setTopics(request.v3AndBelowTopics()));
+        AddPartitionsToTxnRequestData batched = version >= BATCHED_VERSION
+                ? request
+                : new AddPartitionsToTxnRequest(request, version)
+                        .normalizeRequest()
+                        .data();
+        return List.copyOf(batched.transactions());
     }
 
     private static AddPartitionsToTxnResult all(AddPartitionsToTxnTransaction transaction, Errors error) {

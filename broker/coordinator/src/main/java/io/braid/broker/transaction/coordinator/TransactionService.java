@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,7 +57,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
      *
      * @param shards the transactional state in this broker's shards
      * @param offsets the transactional offsets in this broker's groups
-     * @param logs returns the log of the transaction state topic
+     * @param logs returns the log of a partition of the transaction state topic
      * @param timer closed with the service
      */
     public record Node(
@@ -65,7 +65,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             ConfigValues values,
             PoolPolicy pools,
             MetadataSource metadata,
-            Function<TopicImage, CoordinatorLog> logs,
+            BiFunction<TopicImage, Integer, CoordinatorLog> logs,
             TransactionalShards shards,
             TransactionalOffsets offsets,
             PeerCalls peers,
@@ -94,7 +94,7 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             return new CoordinatorPartition<>(
                     TOPIC,
                     p,
-                    node.logs().apply(topic),
+                    node.logs().apply(topic, p),
                     node.memory(),
                     account -> new TransactionCore(config, effects, stamps, account),
                     format,
