@@ -116,7 +116,7 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
             if (offset >= endOffset) {
                 return true;
             }
-            ByteBuffer batches = log.read(offset, READ_BYTES, log.highWatermark());
+            ByteBuffer batches = log.reader().read(offset, READ_BYTES, log.highWatermark());
             // Checked after the read, so that a truncation or a new log start cannot splice two histories.
             if (replayed != null && !isInLog(replayed)) {
                 throw new IOException("the log no longer has the batch at offset " + replayed.baseOffset());
@@ -162,7 +162,7 @@ public final class CheckpointPass<R, Q extends CoordinatorRequest> {
         if (!position.isWithin(log)) {
             return false;
         }
-        ByteBuffer batch = log.read(position.baseOffset(), 1, log.logEndOffset());
+        ByteBuffer batch = log.reader().read(position.baseOffset(), 1, log.logEndOffset());
         return position.equals(
                 LogPosition.of(MemoryRecords.readableRecords(batch).firstBatch()));
     }

@@ -209,7 +209,12 @@ public record ShardCoordinatorLog(
         if (found[0] == null || found[0].error() != Errors.NONE) {
             throw new IOException("the replica is offline or has left this broker");
         }
-        return new Replica(found[0]);
+        PartitionSnapshot snapshot = found[0];
+        return new ReplicaRecords(
+                snapshot.logStartOffset(),
+                snapshot.highWatermark(),
+                snapshot.logEndOffset(),
+                (offset, maxBytes, endOffset) -> readReplica(snapshot, offset, maxBytes, endOffset));
     }
 
     private static void await(CompletableFuture<Void> step) throws IOException {
@@ -223,36 +228,19 @@ public record ShardCoordinatorLog(
         }
     }
 
-    private record Replica(PartitionSnapshot snapshot) implements ReplicaRecords {
-        @Override
-        public long logStartOffset() {
-            return snapshot.logStartOffset();
-        }
-
-        @Override
-        public long highWatermark() {
-            return snapshot.highWatermark();
-        }
-
-        @Override
-        public long logEndOffset() {
-            return snapshot.logEndOffset();
-        }
-
-        @Override
-        public ByteBuffer read(long offset, int maxBytes, long endOffset) throws IOException {
-            while (offset >= logStartOffset() && offset < endOffset) {
-                try {
-                    ByteBuffer batches = readSome(snapshot.view().orElseThrow(), offset, maxBytes, endOffset);
-                    if (batches.hasRemaining()) {
-                        return batches;
-                    }
-                    break;
-                } catch (NotCachedException e) {
-                    await(e.loaded());
+    private static ByteBuffer readReplica(PartitionSnapshot snapshot, long offset, int maxBytes, long endOffset)
+            throws IOException {
+        while (offset >= snapshot.logStartOffset() && offset < endOffset) {
+            try {
+                ByteBuffer batches = readSome(snapshot.view().orElseThrow(), offset, maxBytes, endOffset);
+                if (batches.hasRemaining()) {
+                    return batches;
                 }
+                break;
+            } catch (NotCachedException e) {
+                await(e.loaded());
             }
-            throw new IOException("the replica has no readable batch at offset " + offset);
         }
+        throw new IOException("the replica has no readable batch at offset " + offset);
     }
 }

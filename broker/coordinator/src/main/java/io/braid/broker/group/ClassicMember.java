@@ -75,10 +75,7 @@ public final class ClassicMember {
 
     /** Returns the member's metadata for a protocol, or empty if the member does not support it. */
     public Optional<byte[]> metadata(String protocol) {
-        return protocols.stream()
-                .filter(p -> p.name().equals(protocol))
-                .findFirst()
-                .map(ClassicProtocol::metadata);
+        return ClassicProtocol.metadataIn(protocols, protocol);
     }
 
     /** Returns the assignment in the current generation, or an empty array if there is none yet. */

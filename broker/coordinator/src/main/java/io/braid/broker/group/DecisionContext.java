@@ -2,17 +2,15 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.Computation;
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Decision;
-import io.braid.broker.coordinator.DeferredResponse;
+import io.braid.broker.coordinator.DecisionBuilder;
 import io.braid.broker.coordinator.MemoryAccount;
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.image.ClusterImage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.protocol.Errors;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The inputs and outputs of one decision of a core.
@@ -20,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>{@link #write} applies a record immediately, so that later steps of the same decision see its effect. Owned by the
  * core's thread and used once; pass it down, but never store it.
  */
-public final class DecisionContext {
+public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupRequest> {
     /** The maximum length of a member id prefix, in characters. Each encodes to at most three bytes. */
     private static final int MAX_PREFIX = 10_000;
 
@@ -28,31 +26,17 @@ public final class DecisionContext {
     private static final int STEP_BYTES = 1 << 20;
 
     private final GroupState state;
-    private final ClusterImage image;
-    private final long nowMs;
-    private final IdGenerator ids;
+    /** Returns unique ids, and is the core's only source of randomness. */
+    private final Supplier<Uuid> ids;
+
     private final EndedTransactions ended;
-    private final List<GroupRecord> records = new ArrayList<>();
-    private final List<DeferredResponse<?>> responses = new ArrayList<>();
-    private final List<Computation<GroupRequest>> computations = new ArrayList<>();
     private int rebalances;
 
-    DecisionContext(GroupState state, ClusterImage image, long nowMs, IdGenerator ids, EndedTransactions ended) {
+    DecisionContext(GroupState state, ClusterImage image, long nowMs, Supplier<Uuid> ids, EndedTransactions ended) {
+        super(image, nowMs);
         this.state = state;
-        this.image = image;
-        this.nowMs = nowMs;
         this.ids = ids;
         this.ended = ended;
-    }
-
-    /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
-    public long nowMs() {
-        return nowMs;
-    }
-
-    /** Returns the cluster metadata, including topics and group configurations. */
-    public ClusterImage image() {
-        return image;
     }
 
     public Optional<Group> group(String groupId) {
@@ -83,7 +67,7 @@ public final class DecisionContext {
 
     /** Returns whether the user may add {@code moreBytes} of state to the group; see {@link MemoryAccount#admits}. */
     public boolean admits(String groupId, String user, long moreBytes, Growth growth) {
-        return state.memory().admits(groupId, user, moreBytes, growth, nowMs);
+        return state.memory().admits(groupId, user, moreBytes, growth, nowMs());
     }
 
     /**
@@ -100,7 +84,7 @@ public final class DecisionContext {
 
     /** Returns a new random id as a Java UUID. */
     public java.util.UUID newUuid() {
-        var id = ids.next();
+        var id = ids.get();
         return new java.util.UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
@@ -110,7 +94,7 @@ public final class DecisionContext {
     }
 
     void onTransactionEnded(TransactionEnd end) {
-        ended.add(end.producerId(), end.stamp(), nowMs);
+        ended.add(end.producerId(), end.stamp(), nowMs());
     }
 
     /** Applies the record and queues it for the log. */
@@ -120,13 +104,13 @@ public final class DecisionContext {
 
     /** Like {@link #write(GroupRecord)}, with the id of the member that commits the record's offset, or "". */
     void write(GroupRecord record, String memberId) {
-        records.add(record);
+        append(record);
         state.apply(record, memberId);
     }
 
     /** Queues a record for the log without applying it, because the state already contains it. */
     void rewrite(GroupRecord record) {
-        records.add(record);
+        append(record);
     }
 
     /** Returns how many bytes of records a long task may write now: none while earlier steps wait for their commit. */
@@ -169,21 +153,6 @@ public final class DecisionContext {
                 to::fail));
     }
 
-    /** Queues a response, to be sent once all records written so far are committed. */
-    public <R> void respond(Reply<R> to, R response) {
-        responses.add(DeferredResponse.of(to, response));
-    }
-
-    /** Like {@link #respond}, but fails the entire request with an error. */
-    public <R> void fail(Reply<R> to, Errors error) {
-        responses.add(DeferredResponse.failure(to, error));
-    }
-
-    /** Queues a computation for a background thread. Its result returns as a separate request. */
-    public void compute(Computation<GroupRequest> computation) {
-        computations.add(computation);
-    }
-
     /** Counts a rebalance, which is a new generation or a new target assignment. */
     public void rebalanced() {
         rebalances++;
@@ -191,9 +160,5 @@ public final class DecisionContext {
 
     int rebalances() {
         return rebalances;
-    }
-
-    Decision<GroupRecord, GroupRequest> decision() {
-        return new Decision<>(records, responses, computations);
     }
 }

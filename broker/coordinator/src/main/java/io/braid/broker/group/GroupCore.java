@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -27,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * deterministic. Owned by the thread of the partition's shard.
  */
 public final class GroupCore implements CoordinatorCore<GroupRecord, GroupRequest> {
-    private final IdGenerator ids;
+    private final Supplier<Uuid> ids;
     private final GroupState state;
     private final DeadlineHeap deadlines = new DeadlineHeap();
     private final Consumer<String> cancelDeadline = deadlines::cancel;
@@ -41,7 +42,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     GroupCore(
             GroupProtocols protocols,
             GroupConfig config,
-            IdGenerator ids,
+            Supplier<Uuid> ids,
             MemoryAccount memory,
             OffsetStore store,
             IntConsumer rebalances) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.coordinator.CheckpointPass;
 import io.braid.broker.coordinator.LogPosition;
 import io.braid.broker.coordinator.ReplicaRecords;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -52,6 +51,6 @@ class CheckpointScheduleTest {
     }
 
     private static ReplicaRecords log(long start, long end) {
-        return new MemoryLog.Replica(start, end, end, List.of());
+        return new ReplicaRecords(start, end, end, null);
     }
 }

@@ -122,12 +122,11 @@ final class MemoryLog implements CoordinatorLog {
         long committed = held.isEmpty()
                 ? nextOffset
                 : batches.get(batches.size() - held.size()).baseOffset();
-        return new Replica(startOffset, committed, nextOffset, List.copyOf(batches));
+        return new ReplicaRecords(startOffset, committed, nextOffset, new Replica(startOffset, List.copyOf(batches)));
     }
 
     /** Returns one batch per read. */
-    record Replica(long logStartOffset, long highWatermark, long logEndOffset, List<Stored> batches)
-            implements ReplicaRecords {
+    private record Replica(long logStartOffset, List<Stored> batches) implements ReplicaRecords.Reader {
         @Override
         public ByteBuffer read(long offset, int maxBytes, long endOffset) throws IOException {
             if (offset < logStartOffset || offset >= endOffset) {

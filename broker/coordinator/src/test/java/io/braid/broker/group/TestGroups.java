@@ -2,6 +2,8 @@ package io.braid.broker.group;
 
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.log.state.StateBudget;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 
 /** The defaults with which tests create a core. */
 public final class TestGroups {
@@ -11,7 +13,7 @@ public final class TestGroups {
     private TestGroups() {}
 
     /** Creates a core with unlimited memory whose offsets all stay on the heap. */
-    public static GroupCore newCore(GroupProtocols protocols, GroupConfig config, IdGenerator ids) {
+    public static GroupCore newCore(GroupProtocols protocols, GroupConfig config, Supplier<Uuid> ids) {
         return new GroupCore(
                 protocols, config, ids, CoordinatorMemory.unlimited().open(), heapOnly(), count -> {});
     }

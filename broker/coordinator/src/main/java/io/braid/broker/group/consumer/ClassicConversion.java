@@ -113,18 +113,16 @@ final class ClassicConversion {
         List<ClassicGroupChanged.Member> rows = new ArrayList<>();
         for (Member member : members) {
             MemberSubscription s = member.subscription();
-            byte[] metadata = s.classic().orElseThrow().protocols().stream()
-                    .filter(p -> p.name().equals(protocol))
-                    .findFirst()
-                    .orElseThrow()
-                    .metadata();
+            Classic classic = s.classic().orElseThrow();
+            byte[] metadata =
+                    ClassicProtocol.metadataIn(classic.protocols(), protocol).orElseThrow();
             rows.add(new ClassicGroupChanged.Member(
                     member.memberId(),
                     s.instanceId(),
                     s.clientId(),
                     s.clientHost(),
                     s.rebalanceTimeoutMs(),
-                    s.classic().orElseThrow().sessionTimeoutMs(),
+                    classic.sessionTimeoutMs(),
                     metadata,
                     ClassicConsumerCodec.assignment(member.assigned(), metadata, context.image())));
         }

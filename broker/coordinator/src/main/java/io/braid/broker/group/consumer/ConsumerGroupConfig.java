@@ -51,27 +51,19 @@ public record ConsumerGroupConfig(
 
     /** The directions in which a non-empty group may change its protocol. */
     public enum MigrationPolicy {
-        BIDIRECTIONAL(true, true),
-        UPGRADE(true, false),
-        DOWNGRADE(false, true),
-        DISABLED(false, false);
-
-        private final boolean upgrades;
-        private final boolean downgrades;
-
-        MigrationPolicy(boolean upgrades, boolean downgrades) {
-            this.upgrades = upgrades;
-            this.downgrades = downgrades;
-        }
+        BIDIRECTIONAL,
+        UPGRADE,
+        DOWNGRADE,
+        DISABLED;
 
         /** Returns whether a classic group becomes a consumer group when a consumer protocol member joins. */
         public boolean upgrades() {
-            return upgrades;
+            return this == BIDIRECTIONAL || this == UPGRADE;
         }
 
         /** Returns whether a consumer group becomes a classic group when its last consumer protocol member leaves. */
         public boolean downgrades() {
-            return downgrades;
+            return this == BIDIRECTIONAL || this == DOWNGRADE;
         }
     }
 

@@ -1,41 +1,23 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.CoordinatorMemory.Growth;
-import io.braid.broker.coordinator.Decision;
-import io.braid.broker.coordinator.DeferredResponse;
+import io.braid.broker.coordinator.DecisionBuilder;
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.ClusterImage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The inputs and outputs of one decision of a core. {@link #write} applies a state immediately, so that later steps of
  * the same decision see it. Owned by the core's thread and used once.
  */
-final class TransactionContext {
+final class TransactionContext extends DecisionBuilder<TransactionRecord, TransactionRequest> {
     private final TransactionCore core;
-    private final ClusterImage image;
-    private final long nowMs;
-    private final List<TransactionRecord> records = new ArrayList<>();
-    private final List<DeferredResponse<?>> responses = new ArrayList<>();
 
     TransactionContext(TransactionCore core, ClusterImage image, long nowMs) {
+        super(image, nowMs);
         this.core = core;
-        this.image = image;
-        this.nowMs = nowMs;
-    }
-
-    /** Returns the time in epoch milliseconds. It never decreases between the decisions of a core. */
-    long nowMs() {
-        return nowMs;
-    }
-
-    ClusterImage image() {
-        return image;
     }
 
     TransactionConfig config() {
@@ -48,7 +30,7 @@ final class TransactionContext {
 
     /** Like {@link #state}, but treats an id as expired if its producer {@linkplain TransactionState#predatesRestore predates a restore}. */
     Optional<TransactionState> usableState(String transactionalId) {
-        return state(transactionalId).filter(state -> !state.predatesRestore(image));
+        return state(transactionalId).filter(state -> !state.predatesRestore(image()));
     }
 
     /** Returns the stamp of the open or completing transaction. */
@@ -64,7 +46,7 @@ final class TransactionContext {
     boolean admits(String transactionalId, String user, TransactionState next) {
         TransactionStates states = core.state();
         Growth growth = states.get(transactionalId).isPresent() ? Growth.EXISTING : Growth.NEW;
-        return states.memory().admits(transactionalId, user, states.growth(transactionalId, next), growth, nowMs);
+        return states.memory().admits(transactionalId, user, states.growth(transactionalId, next), growth, nowMs());
     }
 
     /** Applies the state and queues it for the log. */
@@ -78,18 +60,8 @@ final class TransactionContext {
     }
 
     private void write(TransactionRecord record) {
-        records.add(record);
+        append(record);
         core.state().apply(record);
-    }
-
-    /** Queues a response, to be sent once all records written so far are committed. */
-    <R> void respond(Reply<R> to, R response) {
-        responses.add(DeferredResponse.of(to, response));
-    }
-
-    /** Like {@link #respond}, but fails the entire request with an error. */
-    <R> void fail(Reply<R> to, Errors error) {
-        responses.add(DeferredResponse.failure(to, error));
     }
 
     /**
@@ -97,7 +69,7 @@ final class TransactionContext {
      * CONCURRENT_TRANSACTIONS on timeout.
      */
     void awaitEnd(TransactionRequest request) {
-        core.open(request.key()).await(request, nowMs);
+        core.open(request.key()).await(request, nowMs());
     }
 
     /** Queues a side effect, which starts once all records written so far are committed, and never if that fails. */
@@ -117,9 +89,5 @@ final class TransactionContext {
 
     void onMarkerResults(MarkerResults responses) {
         core.onMarkerResults(this, responses);
-    }
-
-    Decision<TransactionRecord, TransactionRequest> decision() {
-        return new Decision<>(records, responses, List.of());
     }
 }
