@@ -1,10 +1,10 @@
 package io.braid.perf.fleet;
 
 import io.braid.perf.measure.ClientKind;
+import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.Wait;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.KafkaNodes;
 import io.braid.perf.nodes.LocalCluster;
@@ -53,7 +53,7 @@ record FleetNodes(LocalCluster cluster, ClientKind system, Duration limit) {
 
     /** Deletes the data of a stopped controller, and allows it to rejoin the quorum. */
     void replaceDisk(int node) throws Exception {
-        Directories.remove(cluster.data(node));
+        LiveDirectory.remove(cluster.data(node));
         if (system == ClientKind.KAFKA) {
             KafkaNodes.format(cluster.setup(), node, List.of());
             return;

@@ -1,5 +1,6 @@
 package io.braid.perf.fleet;
 
+import io.braid.perf.measure.AdminCalls;
 import io.braid.perf.measure.Brokers;
 import io.braid.perf.measure.ClientKind;
 import io.braid.perf.measure.Driver;
@@ -8,12 +9,14 @@ import io.braid.perf.measure.LoadTopics;
 import io.braid.perf.measure.ProcessStats;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
+import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Steps;
 import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.wire.RecordPattern;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 
@@ -25,6 +28,8 @@ final class FleetRun implements AutoCloseable {
 
     /** The time allowed for a configuration change to reach all brokers. */
     private static final long PROPAGATION_MS = 5_000;
+
+    private static final long FAILOVER_RETRY_MS = 10;
 
     /**
      * The cluster under test.
@@ -90,9 +95,7 @@ final class FleetRun implements AutoCloseable {
             case TOPICS -> readTopics(line);
             case APPEND, RETENTION, COMPACTION -> steadyLoad(line);
             case SOAK -> soak(line);
-            case FAILOVER ->
-                new CoordinatorFailover(target.nodes().orElseThrow().cluster(), fleet.router, options.limit(), steps)
-                        .run(line);
+            case FAILOVER -> failover(target.nodes().orElseThrow().cluster(), line);
             case IDLE -> idle(line);
             case RESTART -> restart(line);
             case VERIFY -> verify(line, suspendRetention());
@@ -242,6 +245,41 @@ final class FleetRun implements AutoCloseable {
                 writes / steps.run("writing again", writes, () -> fleet.writer.writeInOrder(writes, false)));
         if (first == Scenario.GROUPS) {
             verifyOffsets();
+        }
+    }
+
+    /** Kills a group's coordinator just after its last commit, and times the next read of its offsets. */
+    private void failover(LocalCluster cluster, ResultLine line) throws StepFailed {
+        int count = topics.partitions();
+        AtomicReference<GroupOffsets> chosen = new AtomicReference<>();
+        steps.run("choosing a group", () -> chosen.set(chooseGroup()));
+        GroupOffsets offsets = chosen.get();
+        UsageWindow window = UsageWindow.start(pids());
+        steps.run("committing offsets", count, () -> offsets.commitAll(new LatencyRecorder(), steps.progress()));
+        UsageWindow.Usage usage = window.stop();
+        line.put("offsets", count)
+                .put("offsetsPerS", count / usage.seconds())
+                .put("cpuMicrosPerOffset", usage.brokerCpuSeconds() * 1e6 / count);
+        steps.run("killing the coordinator", () -> {
+            offsets.verifySample();
+            int node = offsets.coordinatorId();
+            long killedNs = System.nanoTime();
+            cluster.kill(node);
+            offsets.verifySample();
+            line.put("failoverMs", (System.nanoTime() - killedNs) / 1e6);
+        });
+    }
+
+    /** Avoids the active controller, whose election would hide the coordinator's load time. */
+    private GroupOffsets chooseGroup() throws InterruptedException {
+        try (Admin admin = target.brokers().admin()) {
+            int controller = AdminCalls.activeController(admin);
+            for (int number = 0; ; number++) {
+                var offsets = new GroupOffsets(fleet.router, new Retries(options.limit(), FAILOVER_RETRY_MS), number);
+                if (offsets.coordinatorId() != controller) {
+                    return offsets;
+                }
+            }
         }
     }
 

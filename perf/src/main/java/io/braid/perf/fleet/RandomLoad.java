@@ -9,13 +9,11 @@ import java.util.function.BooleanSupplier;
 /**
  * Writes to random partitions at a fixed rate, and measures each write from the time when it was due. Like a producer
  * that batches, a load that has fallen behind combines its overdue writes. Owned by one thread; blocks.
+ *
+ * @param perWrite the number of records that are due together
  */
-final class RandomLoad {
+record RandomLoad(FleetWriter writer, int rate, int perWrite) {
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(10);
-
-    private final FleetWriter writer;
-    private final int rate;
-    private final int perWrite;
 
     /**
      * The measurements of one run.
@@ -27,13 +25,6 @@ final class RandomLoad {
             line.putRate(records, seconds).put("worstP99Ms", worstP99Ms);
             latencies.putInto(line, "");
         }
-    }
-
-    /** @param perWrite the number of records that are due together */
-    RandomLoad(FleetWriter writer, int rate, int perWrite) {
-        this.writer = writer;
-        this.rate = rate;
-        this.perWrite = perWrite;
     }
 
     /** Writes until the time has passed, even if the brokers did not sustain the rate. */

@@ -1,15 +1,22 @@
 package io.braid.perf.groups;
 
+import io.braid.perf.measure.ClientMetrics;
 import io.braid.perf.measure.ClusterBenchmark;
+import io.braid.perf.measure.GroupMember;
+import io.braid.perf.measure.KafkaLoadConsumer;
 import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.UsageWindow;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +41,7 @@ final class RebalanceCommand extends ClusterBenchmark {
     @Option(names = "--seconds", description = "Time to observe the stable group.")
     private int seconds = 10;
 
-    private final List<MeasuredMember> group = new ArrayList<>();
+    private final List<Member> group = new ArrayList<>();
     private AssignmentTracker shares;
     private String topic;
 
@@ -47,7 +54,7 @@ final class RebalanceCommand extends ClusterBenchmark {
                 .put("protocol", protocol);
         topic = createTopic(partitions);
         shares = new AssignmentTracker(partitions);
-        defer(() -> group.forEach(MeasuredMember::leave));
+        defer(() -> group.forEach(Member::leave));
         rebalance(line);
         print(line);
     }
@@ -77,12 +84,12 @@ final class RebalanceCommand extends ClusterBenchmark {
     private void join(int member) {
         Map<String, Object> settings = new HashMap<>(Map.of("group.id", topic, "group.protocol", protocol));
         settings.putAll(Map.of("enable.auto.commit", false, "auto.offset.reset", "earliest"));
-        group.add(new MeasuredMember(member, cluster.brokers().consumer(settings), topic, shares));
+        group.add(new Member(member, cluster.brokers().consumer(settings)));
     }
 
     private double settled(long startedNs, String description) throws IOException {
         boolean good = shares.awaitSettled(LIMIT_MS);
-        group.forEach(MeasuredMember::throwIfFailed);
+        group.forEach(member -> member.thread.throwIfFailed());
         if (!good) {
             throw new IOException("timed out after " + LIMIT_MS / 1000 + " s waiting for " + description);
         }
@@ -90,6 +97,44 @@ final class RebalanceCommand extends ClusterBenchmark {
     }
 
     private double heartbeats() {
-        return group.stream().mapToDouble(MeasuredMember::heartbeats).sum();
+        return group.stream()
+                .mapToDouble(member -> ClientMetrics.value(member.consumer.metrics(), "heartbeat-total"))
+                .sum();
+    }
+
+    /** A member that reports its assignment. It fetches no records, so that the broker does only group work. */
+    private final class Member implements ConsumerRebalanceListener {
+        private final int number;
+        private final KafkaConsumer<byte[], byte[]> consumer;
+        private final GroupMember thread;
+
+        Member(int number, KafkaConsumer<byte[], byte[]> consumer) {
+            this.number = number;
+            this.consumer = consumer;
+            shares.enter(number);
+            consumer.subscribe(List.of(topic), this);
+            thread = new GroupMember(
+                    topic, () -> new KafkaLoadConsumer(consumer, true), (name, partition, offset, value) -> {});
+        }
+
+        @Override
+        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            consumer.pause(partitions);
+            shares.add(
+                    number, partitions.stream().map(TopicPartition::partition).toList());
+        }
+
+        @Override
+        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+            shares.remove(
+                    number, partitions.stream().map(TopicPartition::partition).toList());
+        }
+
+        /** Leaves the group, and waits for the consumer to close. */
+        void leave() {
+            consumer.wakeup();
+            thread.close();
+            shares.leave(number);
+        }
     }
 }

@@ -1,9 +1,14 @@
 package io.braid.perf.load;
 
+import io.braid.perf.measure.ClientMemory;
+import io.braid.perf.measure.Driver;
 import io.braid.perf.measure.Feed;
 import io.braid.perf.measure.LoadProducer;
 import io.braid.perf.measure.ResultLine;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 
@@ -20,19 +25,33 @@ import picocli.CommandLine.Command;
         })
 public final class SpreadCommand extends LoadCommand {
     private static final long SEED = 3;
+    private static final long SAMPLE_MS = 100;
 
     @Override
     void measure(ResultLine line) throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         try (LoadProducer producer = producer(settings());
-                MemoryPeak peak = new MemoryPeak(producer::bufferedBytes)) {
+                Driver sampler = new Driver()) {
+            Map<String, Long> peaks = Collections.synchronizedMap(new LinkedHashMap<>());
+            sample(producer, peaks);
+            sampler.every("perf-memory", SAMPLE_MS, () -> sample(producer, peaks));
             Feed feed = new Feed(producer, topics, size, () -> random.nextInt(topics.partitions()), failures);
             long learnedNs = System.nanoTime();
             feed.fetchMetadata();
             line.put("learnTopicsSeconds", (System.nanoTime() - learnedNs) / 1e9);
             produce(producer, feed, false, line); // The buffer stays in its steady state.
-            peak.putInto(line.put("withinBuffer", check(peak.bufferedBytes() <= options.bufferBytes)));
-            print(line);
+            line.put("withinBuffer", check(peaks.get("bufferedBytesMax") <= options.bufferBytes));
+            print(line.putAll(peaks)
+                    .put("clientHeapLimitBytes", Runtime.getRuntime().maxMemory()));
         }
+    }
+
+    /** Raises the peaks to the current memory usage. The heap includes garbage. */
+    private static void sample(LoadProducer producer, Map<String, Long> peaks) {
+        ClientMemory now = ClientMemory.now();
+        peaks.merge("bufferedBytesMax", producer.bufferedBytes(), Math::max);
+        peaks.merge("clientHeapBytesMax", now.heapBytes(), Math::max);
+        peaks.merge("clientDirectBytesMax", now.directBytes(), Math::max);
+        peaks.merge("clientRssBytesMax", now.rssBytes(), Math::max);
     }
 }

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
@@ -87,7 +86,7 @@ public abstract class Benchmark extends PerfCommand {
 
     private void removeDirectory() throws IOException {
         if (directory != null && passed) {
-            Utils.delete(directory.toFile());
+            LiveDirectory.remove(directory);
         } else if (directory != null) {
             log("the run failed; its logs remain in " + directory);
         }

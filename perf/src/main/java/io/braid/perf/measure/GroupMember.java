@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.WakeupException;
 
 /**
  * A member of a consumer group that polls on a dedicated thread. It has its library's default settings, except that it
@@ -65,6 +66,8 @@ public final class GroupMember implements AutoCloseable {
                     received = true;
                 }
             }
+        } catch (WakeupException e) {
+            // The owner of a kafka-clients consumer has ended its last poll early.
         }
     }
 

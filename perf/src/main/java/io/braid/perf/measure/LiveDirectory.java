@@ -9,9 +9,10 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * Lists the directory of a running broker, in which files may be created and deleted concurrently. Stateless; blocks.
+ * Lists and deletes the directory of a broker, in which files may be created and deleted concurrently. Stateless; blocks.
  */
 public final class LiveDirectory {
     private LiveDirectory() {}
@@ -42,5 +43,10 @@ public final class LiveDirectory {
     /** Returns the total size of all files under a directory. */
     public static long bytes(Path directory) throws IOException {
         return files(directory).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Deletes a file or a directory tree, if it exists. */
+    public static void remove(Path path) throws IOException {
+        Utils.delete(path.toFile());
     }
 }

@@ -1,7 +1,11 @@
 package io.braid.perf.measure;
 
+import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -23,6 +27,13 @@ public abstract class PerfCommand implements Callable<Integer> {
 
     protected final void rejectIf(boolean condition, String message) {
         require(!condition, message);
+    }
+
+    /** Creates the directory if necessary, and throws a usage error unless it is empty. */
+    protected final void requireEmpty(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(Files.createDirectories(directory))) {
+            require(files.findAny().isEmpty(), directory + " is not empty");
+        }
     }
 
     protected final void print(ResultLine line) {

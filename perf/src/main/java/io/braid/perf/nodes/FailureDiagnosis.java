@@ -1,11 +1,15 @@
 package io.braid.perf.nodes;
 
 import io.braid.perf.measure.ResultLine;
+import io.braid.perf.measure.Sample;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +20,8 @@ import java.util.stream.Stream;
 public record FailureDiagnosis(String reason, List<String> logLines) {
     private static final int LINES = 6;
     private static final int LINE_CHARACTERS = 300;
+    private static final int TAIL_BYTES = 256 << 10;
+    private static final Pattern WARNING = Pattern.compile(" (WARN|ERROR|FATAL) |Exception|Error:");
 
     /**
      * The information available after a step has failed.
@@ -32,13 +38,13 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
             throws IOException, InterruptedException {
         TimeUnit.MILLISECONDS.sleep(500); // Give a failing node time to log the cause.
         limits.sample();
-        int node = IntStream.rangeClosed(1, nodes.size())
+        int node = nodes.setup().ids().stream()
                 .filter(id -> !nodes.runs(id))
                 .findFirst()
                 .orElse(1);
         // The data path is irrelevant to readers of the report.
         String data = nodes.data(node).toString();
-        List<String> log = LogTail.of(nodes.log(node)).stream()
+        List<String> log = tail(nodes.log(node)).stream()
                 .map(line -> line.replace(data, "DATA"))
                 .toList();
         return of(new Evidence(
@@ -53,14 +59,29 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
         return line.put("stopped", reason).put("logLines", logLines);
     }
 
+    /** Returns a failure whose reason is known, with the last lines of a node's log. */
+    public static FailureDiagnosis of(String reason, Path log) throws IOException {
+        return new FailureDiagnosis(reason, logLines(tail(log)));
+    }
+
+    /** Returns the complete lines in the last 256 KiB, or none if the file does not exist. */
+    private static List<String> tail(Path log) throws IOException {
+        if (!Files.exists(log)) {
+            return List.of();
+        }
+        try (InputStream in = Files.newInputStream(log)) {
+            long skipped = in.skip(Math.max(0, Files.size(log) - TAIL_BYTES));
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .skip(skipped > 0 ? 1 : 0)
+                    .toList();
+        }
+    }
+
     /** Returns the last warnings of a log, or its last lines if it has no warnings. */
-    public static List<String> logLines(List<String> log) {
+    private static List<String> logLines(List<String> log) {
         List<String> warnings = log.stream()
-                .filter(line -> line.contains(" WARN ")
-                        || line.contains(" ERROR ")
-                        || line.contains(" FATAL ")
-                        || line.contains("Exception")
-                        || line.contains("Error:"))
+                .filter(WARNING.asPredicate())
                 .filter(line -> !line.stripLeading().startsWith("at "))
                 .toList();
         List<String> shown = warnings.isEmpty() ? log : warnings;
@@ -71,28 +92,18 @@ public record FailureDiagnosis(String reason, List<String> logLines) {
     }
 
     private static String reason(Evidence evidence) {
-        NodeLimits.Seen seen = evidence.seen();
+        String fds = Sample.number((double) evidence.seen().mostFds());
+        String fdLimit = Sample.number((double) evidence.seen().fdLimit());
+        String maps = Sample.number((double) evidence.seen().mostMaps());
+        String mapLimit = Sample.number((double) evidence.seen().mapLimit());
         String failed = evidence.step() + " failed: " + cut(evidence.failure());
         if (mentions(evidence, "Too many open files")) {
-            return String.format(
-                    Locale.ROOT,
-                    "too many open files: %,d descriptors were open of the %,d that ulimit -Hn allows (and %,d maps of"
-                            + " vm.max_map_count %,d). %s",
-                    seen.mostFds(),
-                    seen.fdLimit(),
-                    seen.mostMaps(),
-                    seen.mapLimit(),
-                    failed);
+            return "too many open files: " + fds + " descriptors were open of the " + fdLimit
+                    + " that ulimit -Hn allows (and " + maps + " maps of vm.max_map_count " + mapLimit + "). " + failed;
         }
         if (mentions(evidence, "Map failed") || mentions(evidence, "Cannot allocate memory")) {
-            return String.format(
-                    Locale.ROOT,
-                    "too many memory maps: %,d of vm.max_map_count %,d (and %,d descriptors of %,d). %s",
-                    seen.mostMaps(),
-                    seen.mapLimit(),
-                    seen.mostFds(),
-                    seen.fdLimit(),
-                    failed);
+            return "too many memory maps: " + maps + " of vm.max_map_count " + mapLimit + " (and " + fds
+                    + " descriptors of " + fdLimit + "). " + failed;
         }
         if (mentions(evidence, "OutOfMemoryError")) {
             return "the heap was full. " + failed;

@@ -1,5 +1,6 @@
 package io.braid.perf.nodes;
 
+import io.braid.perf.measure.LiveDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ public final class Testbed extends LocalCluster {
         super.close();
         try {
             for (Path directory : owned) {
-                Directories.remove(directory);
+                LiveDirectory.remove(directory);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

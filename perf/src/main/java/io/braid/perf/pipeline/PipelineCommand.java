@@ -8,7 +8,6 @@ import io.braid.perf.measure.ResultLine;
 import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.FailureDiagnosis;
 import io.braid.perf.nodes.LocalCluster;
-import io.braid.perf.nodes.LogTail;
 import io.braid.perf.nodes.NodeLimits;
 import io.braid.perf.nodes.PerfProcess;
 import io.braid.perf.nodes.Steps.StepFailed;
@@ -120,14 +119,13 @@ public final class PipelineCommand extends SweepBenchmark {
             PerfProcess.Outcome outcome = new PerfProcess(BraidNodes.command(), clientHeap, err()).run(arguments);
             outcome.lines().forEach(line::putAll);
             if (!outcome.problem().isEmpty()) {
-                new FailureDiagnosis(outcome.problem(), FailureDiagnosis.logLines(LogTail.of(nodes.log(1))))
-                        .putInto(line);
+                FailureDiagnosis.of(outcome.problem(), nodes.log(1)).putInto(line);
             }
         }
     }
 
     /** Starts the nodes, creates the topics, and returns the client arguments that depend on the running nodes. */
-    private static List<String> prepare(LocalCluster nodes, ClientKind system, Scenario scenario, int size)
+    private static List<String> prepare(Testbed nodes, ClientKind system, Scenario scenario, int size)
             throws Exception {
         nodes.start();
         List<String> arguments = new ArrayList<>();

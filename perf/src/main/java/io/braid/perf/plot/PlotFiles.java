@@ -69,10 +69,8 @@ public final class PlotFiles {
         style(chart.getStyler());
         chart.getStyler().setXAxisLogarithmic(plot.x().log());
         chart.getStyler().setXAxisDecimalPattern("#,###");
-        chart.getStyler().setYAxisLogarithmic(plot.y().log());
         if (plot.y().log()) {
-            chart.getStyler().setYAxisDecimalPattern("#,###.###");
-            chart.getStyler().setYAxisMin(plot.yFloor());
+            logarithmicY(chart.getStyler(), plot.yFloor());
             chart.getStyler().setYAxisMax(plot.yCeiling());
         } else {
             chart.getStyler().setYAxisMin(0.0);
@@ -86,19 +84,12 @@ public final class PlotFiles {
                     one.name(),
                     one.points().stream().mapToDouble(Plot.Point::x).toArray(),
                     one.points().stream().mapToDouble(Plot.Point::y).toArray());
-            drawn.setMarker(
-                    switch (one.line()) { // Distinguishes series that have only one point.
-                        case SOLID -> SeriesMarkers.CIRCLE;
-                        case DASHED -> SeriesMarkers.SQUARE;
-                        case DOTTED -> SeriesMarkers.CROSS;
-                    });
             drawn.setMarkerColor(next).setLineColor(next);
-            drawn.setLineStyle(
-                    switch (one.line()) {
-                        case SOLID -> new BasicStroke(LINE);
-                        case DASHED -> broken(DASHES);
-                        case DOTTED -> broken(DOTS);
-                    });
+            switch (one.line()) { // The markers distinguish series that have only one point.
+                case SOLID -> drawn.setMarker(SeriesMarkers.CIRCLE).setLineStyle(new BasicStroke(LINE));
+                case DASHED -> drawn.setMarker(SeriesMarkers.SQUARE).setLineStyle(broken(DASHES));
+                case DOTTED -> drawn.setMarker(SeriesMarkers.CROSS).setLineStyle(broken(DOTS));
+            }
         }
         save(chart, directory, plot.name());
     }
@@ -112,10 +103,8 @@ public final class PlotFiles {
                 .yAxisTitle(plot.yTitle())
                 .build();
         style(chart.getStyler());
-        chart.getStyler().setYAxisLogarithmic(plot.log());
         if (plot.log()) { // Bars start at zero by default, which a logarithmic axis cannot show.
-            chart.getStyler().setYAxisMin(plot.floor());
-            chart.getStyler().setYAxisDecimalPattern("#,###.###");
+            logarithmicY(chart.getStyler(), plot.floor());
         }
         chart.getStyler().setLabelsVisible(true);
         int colour = 0;
@@ -128,6 +117,10 @@ public final class PlotFiles {
 
     private static BasicStroke broken(float[] pattern) {
         return new BasicStroke(LINE, BasicStroke.CAP_BUTT, BasicStroke.JOIN_ROUND, 1f, pattern, 0f);
+    }
+
+    private static void logarithmicY(AxesChartStyler styler, double floor) {
+        styler.setYAxisLogarithmic(true).setYAxisMin(floor).setYAxisDecimalPattern("#,###.###");
     }
 
     private static void style(AxesChartStyler styler) {

@@ -2,8 +2,8 @@ package io.braid.perf.profile;
 
 import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.Jcmd;
+import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ public final class ProfileCommand extends Benchmark {
         long process = process();
         Jcmd jcmd = Jcmd.of(process);
         Path directory = Files.createTempDirectory("braid-profile-");
-        defer(() -> Directories.remove(directory));
+        defer(() -> LiveDirectory.remove(directory));
         Path file = directory.resolve("profile.jfr");
         Recording.begin(jcmd, directory);
         long beganNs = System.nanoTime();

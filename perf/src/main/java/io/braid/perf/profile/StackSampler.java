@@ -13,21 +13,12 @@ import java.util.stream.Stream;
 /**
  * Samples the stacks of another JVM of the same user by loading async-profiler into it. Includes kernel frames if this
  * user may see them. Immutable; blocks.
+ *
+ * @param event the profiler event; per-thread timers (ctimer) need no privileges but do not capture kernel frames
  */
-final class StackSampler {
+record StackSampler(Path directory, Path library, String event) {
     private static final String SETTINGS = "interval=2ms,threads,ann";
     private static final String LOADED = "return code: 0";
-
-    private final Path directory;
-    private final Path library;
-    /** The profiler event. Per-thread timers (ctimer) need no privileges but do not capture kernel frames. */
-    private final String event;
-
-    private StackSampler(Path directory, Path library, String event) {
-        this.directory = directory;
-        this.library = library;
-        this.event = event;
-    }
 
     /**
      * Extracts the profiler library.

@@ -16,17 +16,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Builds the charts of a report, omitting those without data. Pure. */
-final class Charts {
+record Charts(List<Result> results) {
     private static final Axis PARTITIONS = new Axis("partitions", true);
     private static final List<String> CPU_CASES =
             List.of("replay-consume", "replay-128k", "replay-lz4", "replay-zstd", "produce-16k", "tls-produce-128k");
     private static final List<String> PERCENTILES = List.of("p50", "p90", "p99", "p99.9", "p99.99");
-
-    private final List<Result> results;
-
-    Charts(List<Result> results) {
-        this.results = List.copyOf(results);
-    }
 
     /** Returns the line charts, which have the partition count on the x axis. */
     List<Plot> lines() {

@@ -47,7 +47,7 @@ public final class ReportCommand extends PerfCommand {
             Results.read(file).forEach(line -> results.add(new Result(line.fields())));
         }
         if (results.stream().noneMatch(Result::isMeasurement)) {
-            err().println("report: no measurements in " + names(files));
+            log("no measurements in " + names(files));
             return 1;
         }
         Files.createDirectories(out);

@@ -4,7 +4,6 @@ import io.braid.perf.measure.Benchmark;
 import io.braid.perf.measure.OneOf;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.NodeOptions;
 import io.braid.perf.nodes.Steps.StepFailed;
 import io.braid.perf.nodes.Testbed;
@@ -102,7 +101,7 @@ public final class PartitionsCommand extends Benchmark {
         boolean ascending = counts.equals(List.copyOf(new TreeSet<>(counts).tailSet(1)));
         require(nodes > 1 || ascending, "--counts must be positive and ascending: " + counts);
         if (data.isPresent()) {
-            require(Directories.isEmpty(Files.createDirectories(data.get())), data.get() + " is not empty");
+            requireEmpty(data.get());
         }
         SeriesPlan plan = new SeriesPlan(counts, perTopic, recordBytes, Duration.ofSeconds(limitSeconds), !noRestarts);
         if (!peers.isEmpty()) {

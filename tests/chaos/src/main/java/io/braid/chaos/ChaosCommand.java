@@ -4,9 +4,9 @@ import io.braid.chaos.check.CheckReport;
 import io.braid.chaos.fault.Fault;
 import io.braid.chaos.fault.Schedule;
 import io.braid.chaos.plan.Plan;
+import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.Named;
 import io.braid.perf.measure.PerfCommand;
-import io.braid.perf.nodes.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -177,18 +177,16 @@ public final class ChaosCommand extends PerfCommand {
         if (options.data != null || !good) {
             progress("kept " + history + " and the node logs; recheck a history with bin/braid chaos check");
         } else {
-            Directories.remove(plan.directory());
+            LiveDirectory.remove(plan.directory());
         }
         return good ? 0 : 1;
     }
 
     private Path directory() throws IOException {
-        Path data = options.data;
-        if (data == null) {
+        if (options.data == null) {
             return Files.createTempDirectory("braid-chaos-");
         }
-        Files.createDirectories(data);
-        rejectIf(!Directories.isEmpty(data), data + " is not empty");
-        return data.toAbsolutePath();
+        requireEmpty(options.data);
+        return options.data.toAbsolutePath();
     }
 }

@@ -80,7 +80,7 @@ final class ChaosRun extends ScenarioRun {
         }
     }
 
-    private BraidMachines braidCluster() throws IOException, InterruptedException {
+    private BraidMachines braidCluster() throws IOException {
         boolean cuts = options.isPlanted() || wanted.stream().anyMatch(Fault::isNetworkFault);
         long writtenMib = (options.lengthMs() * options.rate * RECORD_BYTES * 2 / 1000) >> 20;
         return plan.braid(

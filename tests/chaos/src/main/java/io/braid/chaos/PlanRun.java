@@ -8,7 +8,7 @@ import io.braid.chaos.cluster.Machines;
 import io.braid.chaos.history.Op;
 import io.braid.chaos.plan.Plan;
 import io.braid.chaos.plan.PlanExecutor;
-import io.braid.perf.nodes.Directories;
+import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.nodes.LocalCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -127,7 +127,7 @@ final class PlanRun extends ScenarioRun {
         about.put("whole-again-ms", recoveryMs);
         if (report.valid()) {
             for (int node = 1; node <= machines.size(); node++) {
-                Directories.remove(machines.data(node));
+                LiveDirectory.remove(machines.data(node));
             }
         } else {
             about.put("history", plan.history().toString());

@@ -56,7 +56,7 @@ record RunPlan(RunOptions options, int nodes, Optional<Path> kafkaHome, Path dir
         return kafkaHome.isPresent() ? KafkaNodes.cluster(kafkaSetup()) : plainBraid();
     }
 
-    BraidMachines plainBraid() throws IOException, InterruptedException {
+    BraidMachines plainBraid() throws IOException {
         return braid(BraidMachines.Network.NOTHING, 0);
     }
 
@@ -71,7 +71,7 @@ record RunPlan(RunOptions options, int nodes, Optional<Path> kafkaHome, Path dir
      * Returns a cluster with few shards and small segments, so that even a short run puts many partitions in each shard,
      * rolls segments, writes checkpoints and evicts partitions.
      */
-    BraidMachines braid(BraidMachines.Network cuttable, int smallDiskMib) throws IOException, InterruptedException {
+    BraidMachines braid(BraidMachines.Network cuttable, int smallDiskMib) throws IOException {
         Map<String, String> settings = new HashMap<>(GROUP_SETTINGS);
         settings.put("default.replication.factor", Integer.toString(replicas()));
         settings.put("min.insync.replicas", Integer.toString(minInSync()));

@@ -1,11 +1,12 @@
 package io.braid.perf.fleet.archive;
 
 import io.braid.perf.fleet.Fleet;
+import io.braid.perf.measure.Driver;
+import io.braid.perf.measure.FixedSchedule;
 import io.braid.perf.measure.LatencyRecorder;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
 import io.braid.perf.measure.Sample;
-import io.braid.perf.measure.TimerDelays;
 import io.braid.perf.measure.UsageWindow;
 import io.braid.perf.nodes.NodeMetrics;
 import io.braid.perf.nodes.Steps.StepFailed;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,6 +31,7 @@ final class ReadsCommand extends ArchiveBenchmark {
     private static final int COLD_ROUNDS = 4;
     private static final int PROBES = 16;
     private static final long READ_AHEAD_MS = 200;
+    private static final int WAKEUPS_PER_SECOND = 200;
 
     @Option(names = "--gb", defaultValue = "2", description = "Size of the busy partition, in 10^9 bytes.")
     private double gb;
@@ -107,10 +110,8 @@ final class ReadsCommand extends ArchiveBenchmark {
     private LatencyRecorder produce(String step, int perSecond, int duration) throws StepFailed {
         LatencyRecorder latencies = new LatencyRecorder();
         long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(duration);
-        nodes.steps.run(
-                step,
-                (long) perSecond * duration,
-                () -> live.writeUntil(perSecond, () -> System.nanoTime() - endNs >= 0, latencies));
+        BooleanSupplier over = () -> System.nanoTime() - endNs >= 0;
+        nodes.steps.run(step, (long) perSecond * duration, () -> live.writeUntil(perSecond, over, latencies));
         return latencies;
     }
 
@@ -126,10 +127,11 @@ final class ReadsCommand extends ArchiveBenchmark {
             nodes.evict(local ? nodes.cluster.data(1) : nodes.store);
             LatencyRecorder latencies = new LatencyRecorder();
             UsageWindow window = UsageWindow.start(nodes.cluster.pids());
-            try (TimerDelays timer = new TimerDelays()) {
+            try (Driver timer = new Driver()) {
+                LatencyRecorder delays = timerDelays(timer);
                 double mbPerS = busy.bytes() / MB / readWhileProducing("measuring " + source + " reads", latencies);
                 double cpu = window.stop().brokerCpuSeconds() * GB / busy.bytes();
-                all.add(new Round(mbPerS, cpu, latencies.percentileMs(99), aloneP99Ms, timer.p99Ms()));
+                all.add(new Round(mbPerS, cpu, latencies.percentileMs(99), aloneP99Ms, delays.percentileMs(99)));
             }
         }
         NodeMetrics after = nodes.metrics();
@@ -145,6 +147,20 @@ final class ReadsCommand extends ArchiveBenchmark {
 
     private static double median(List<Round> all, ToDoubleFunction<Round> value) {
         return Sample.of(all, value).median();
+    }
+
+    /**
+     * Measures how late a thread wakes that only sleeps. No request can have a lower tail latency at the same time, so this
+     * separates the machine's stalls from a broker's.
+     */
+    private static LatencyRecorder timerDelays(Driver driver) {
+        LatencyRecorder delays = new LatencyRecorder();
+        FixedSchedule schedule = new FixedSchedule(System.nanoTime(), WAKEUPS_PER_SECOND);
+        driver.repeat("timer-delays", number -> {
+            long dueNs = schedule.await(number);
+            delays.record(System.nanoTime() - dueNs);
+        });
+        return delays;
     }
 
     private double readWhileProducing(String step, LatencyRecorder latencies) throws StepFailed {

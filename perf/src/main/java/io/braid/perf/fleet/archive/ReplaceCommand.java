@@ -4,7 +4,6 @@ import io.braid.perf.fleet.Fleet;
 import io.braid.perf.measure.LiveDirectory;
 import io.braid.perf.measure.Range;
 import io.braid.perf.measure.ResultLine;
-import io.braid.perf.nodes.Directories;
 import io.braid.perf.nodes.DiskUse;
 import io.braid.perf.nodes.Steps.StepFailed;
 import java.nio.file.Path;
@@ -59,7 +58,7 @@ final class ReplaceCommand extends ArchiveBenchmark {
     private void remove() throws StepFailed {
         nodes.steps.run("stopping node " + REPLACED + " and deleting its data", () -> {
             nodes.cluster.stop(REPLACED);
-            Directories.remove(nodes.cluster.data(REPLACED));
+            LiveDirectory.remove(nodes.cluster.data(REPLACED));
         });
     }
 

@@ -70,7 +70,7 @@ public final class Checker implements Consumer<Op> {
         } else if (op instanceof Op.Event event && event.process().equals(Op.RESTORE)) {
             restore.onEvent(event);
         } else if (op instanceof Op.Event event) {
-            mix.add(event);
+            mix.history.add(event);
         } else {
             onNote((Op.Note) op);
         }

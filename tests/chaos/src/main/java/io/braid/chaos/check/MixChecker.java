@@ -1,6 +1,5 @@
 package io.braid.chaos.check;
 
-import io.braid.chaos.history.Op;
 import io.braid.chaos.history.Outcome;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +18,7 @@ final class MixChecker {
             new OffsetCheck(),
             new QueueCheck());
 
-    private final MixHistory history = new MixHistory();
-
-    void add(Op.Event event) {
-        history.add(event);
-    }
+    final MixHistory history = new MixHistory();
 
     /** Runs all checks. Returns the event counts by kind and the numbers of expired and compacted records. */
     Map<String, Long> check(Anomalies anomalies) {

@@ -47,8 +47,7 @@ public final class BraidMachines extends Machines {
         FAULTY
     }
 
-    public BraidMachines(NodeSetup setup, Network cuttable, Gateways gateways, int smallDiskMib)
-            throws IOException, InterruptedException {
+    public BraidMachines(NodeSetup setup, Network cuttable, Gateways gateways, int smallDiskMib) throws IOException {
         super(BraidNodes.cluster(setup, binding(cuttable, gateways)), smallDiskMib);
         faulty = gateways == Gateways.FAULTY ? Optional.of(new FaultyGateway(this)) : Optional.empty();
         controllers.addAll(BraidNodes.controllers(setup));
@@ -144,7 +143,7 @@ public final class BraidMachines extends Machines {
      */
     @Override
     public String fillDisk() throws IOException, InterruptedException {
-        if (smallDisk.mounted()) {
+        if (smallDisk.mounted) {
             return super.fillDisk();
         }
         restartLastNode(Map.of("log.min.free.bytes", Long.toString(Long.MAX_VALUE / 2)));
@@ -153,7 +152,7 @@ public final class BraidMachines extends Machines {
 
     @Override
     public void emptyDisk() throws IOException, InterruptedException {
-        if (smallDisk.mounted()) {
+        if (smallDisk.mounted) {
             super.emptyDisk();
         } else {
             restartLastNode(Map.of());

@@ -26,7 +26,7 @@ public abstract class Machines extends LocalCluster {
     final SmallDisk smallDisk;
 
     /** @param smallDiskMib the size of the last node's disk if mounting is allowed, or 0 for an ordinary directory */
-    protected Machines(LocalCluster nodes, int smallDiskMib) throws InterruptedException {
+    protected Machines(LocalCluster nodes, int smallDiskMib) {
         super(nodes);
         smallDisk = new SmallDisk(nodes.data(nodes.size()), smallDiskMib);
     }
@@ -81,7 +81,7 @@ public abstract class Machines extends LocalCluster {
      * @return a description of the method used, or empty if unsupported on this machine
      */
     public String fillDisk() throws IOException, InterruptedException {
-        if (!smallDisk.mounted()) {
+        if (!smallDisk.mounted) {
             return "";
         }
         smallDisk.fill();

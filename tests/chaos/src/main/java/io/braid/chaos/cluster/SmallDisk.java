@@ -1,7 +1,7 @@
 package io.braid.chaos.cluster;
 
 import io.braid.perf.measure.Commands;
-import io.braid.perf.nodes.Directories;
+import io.braid.perf.measure.LiveDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -18,17 +18,15 @@ final class SmallDisk implements AutoCloseable {
 
     private final Path directory;
     private final Path filler;
-    private final boolean mounted;
+    final boolean mounted;
 
     /** @param mib the size, or 0 to skip mounting */
-    SmallDisk(Path directory, int mib) throws InterruptedException {
+    SmallDisk(Path directory, int mib) {
         this.directory = directory;
         this.filler = directory.resolve("filler");
-        mounted = mib > 0 && mount(mib);
-    }
-
-    boolean mounted() {
-        return mounted;
+        mounted = mib > 0
+                && (directory.toFile().mkdirs() || Files.isDirectory(directory))
+                && succeeds("mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "tmpfs", directory);
     }
 
     /** Writes until the disk is full. */
@@ -59,33 +57,28 @@ final class SmallDisk implements AutoCloseable {
         if (mounted && data.equals(directory)) {
             try (var files = Files.list(directory)) {
                 for (Path file : (Iterable<Path>) files::iterator) {
-                    Directories.remove(file);
+                    LiveDirectory.remove(file);
                 }
             }
         } else {
-            Directories.remove(data);
+            LiveDirectory.remove(data);
         }
     }
 
     @Override
     public void close() {
         if (mounted) {
-            try {
-                Commands.run(MOUNT, "umount", "-l", directory);
-            } catch (IOException e) {
-                // The mount remains until the next reboot.
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            succeeds("umount", "-l", directory); // Otherwise the mount remains until the next reboot.
         }
     }
 
-    private boolean mount(int mib) throws InterruptedException {
+    private static boolean succeeds(Object... command) {
         try {
-            Files.createDirectories(directory);
-            return Commands.run(MOUNT, "mount", "-t", "tmpfs", "-o", "size=" + mib + "m", "tmpfs", directory)
-                    .ok();
+            return Commands.run(MOUNT, command).ok();
         } catch (IOException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
             return false;
         }
     }

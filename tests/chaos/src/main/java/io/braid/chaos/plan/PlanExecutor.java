@@ -3,7 +3,7 @@ package io.braid.chaos.plan;
 import io.braid.chaos.cluster.Links;
 import io.braid.chaos.cluster.Machines;
 import io.braid.perf.measure.Commands;
-import io.braid.perf.nodes.Directories;
+import io.braid.perf.measure.LiveDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,7 +190,7 @@ public final class PlanExecutor {
         waiting.pass(OLD_MS);
         notes.accept("kill -9 of node " + victim);
         machines.kill(victim);
-        Directories.remove(data);
+        LiveDirectory.remove(data);
         Files.move(copy, data);
         endFault("starting node " + victim + " with the old copy");
         machines.launch(victim);

@@ -33,7 +33,7 @@ class PlanExecutorTest {
     private PlanExecutor course;
 
     @BeforeEach
-    void createNodes() throws InterruptedException {
+    void createNodes() {
         machines = new FakeMachines();
         course = new PlanExecutor(machines, 3, this::pass, notes::add);
     }
@@ -148,7 +148,7 @@ class PlanExecutorTest {
         List<String> exits = List.of();
         private boolean canFill = true;
 
-        FakeMachines() throws InterruptedException {
+        FakeMachines() {
             super(LocalCluster.ofCommand(Path.of(""), new Ports(0), List.of("unused"), ""), 0);
         }
 
