@@ -40,8 +40,7 @@ final class LogRetention implements RetentionChecks {
 
     @Override
     public void revisit(Uuid topicId, int partition) {
-        progress.revisit(
-                new PartitionKey(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition));
+        progress.revisit(PartitionKey.of(topicId, partition));
     }
 
     /** Forgets all progress, because a truncation may replace the batches that were checked. */

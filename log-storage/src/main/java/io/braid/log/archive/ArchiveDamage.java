@@ -18,7 +18,7 @@ public record ArchiveDamage(int objects, int strandedObjects, List<Range> unread
     /** Both offsets are inclusive. */
     public record Range(PartitionKey partition, long firstOffset, long lastOffset) {
         public Uuid topicId() {
-            return new Uuid(partition.idMsb(), partition.idLsb());
+            return partition.topicId();
         }
 
         /** Returns the partition's number in this log, which differs from its own after a move. */

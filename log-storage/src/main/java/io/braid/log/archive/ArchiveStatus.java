@@ -9,7 +9,6 @@ package io.braid.log.archive;
  * @param pendingBytes the size of the log after {@code archivedLsn}
  * @param pendingSinceMs the time since which the leader has had entries to upload, or -1
  * @param localBytes the size of the objects' local indexes and kept blocks
- * @param scannedMs the time up to which {@code deadBytes} includes all deletions, or -1
  * @param rewriteByMs the time by which the known dead bytes leave the catalog and the replicas, or -1 if there are none
  * @param garbageObjects the number of segments that have left the catalog but are still in the store
  * @param failure the reason why some work fails, or null
@@ -24,7 +23,6 @@ public record ArchiveStatus(
         long pendingSinceMs,
         long localBytes,
         long deadBytes,
-        long scannedMs,
         long rewriteByMs,
         int garbageObjects,
         String failure) {}

@@ -406,7 +406,6 @@ public final class LogArchive {
                 leads ? leadership.uploads().pendingSinceMs() : -1,
                 localBytes(),
                 leads ? leadership.rewrites().deadBytes() : 0,
-                leads ? leadership.rewrites().scannedMs(polledMs) : -1,
                 catalog.entries().stream().mapToLong(this::erasedByMs).max().orElse(-1),
                 leads ? leadership.sweeps().garbageObjects() : 0,
                 failure());
@@ -421,7 +420,7 @@ public final class LogArchive {
 
     /** Returns whether this replica leads and has searched all objects since the last deletion. */
     public boolean isScanned() {
-        return leadership != null && leadership.rewrites().scannedMs(Long.MAX_VALUE) == Long.MAX_VALUE;
+        return leadership != null && leadership.rewrites().isScanned();
     }
 
     /** Returns the earliest time at which dead batches were found in a current object, or {@link CatalogEntry#NEVER}. */

@@ -2,9 +2,12 @@ package io.braid.log.archive;
 
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.merge.ArchiveMerge;
+import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.ObjectWriter;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
+import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
 import io.braid.log.table.ArchiveMarks;
 import java.io.IOException;
@@ -53,6 +56,13 @@ final class Publisher extends ArchiveJob {
 
     boolean hasProposal() {
         return proposed != null;
+    }
+
+    /** Merges adjacent segments into one object, and returns its entry unless no batch is live. Blocks. */
+    List<CatalogEntry> merge(CompactionView view, List<Segment> inputs, long nowMs) throws IOException {
+        ArchiveMerge merge = new ArchiveMerge(view, replica.open(), inputs, writer);
+        return merge.run(nowMs, replica.context.clock(), this::hasEnded).stream()
+                .toList();
     }
 
     /** Saves the next catalog, and returns the step that proposes it. Called by a task. */

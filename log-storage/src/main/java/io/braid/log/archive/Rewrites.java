@@ -4,7 +4,6 @@ import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
-import io.braid.log.merge.ArchiveMerge;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.segment.CompactedCursor;
@@ -69,14 +68,10 @@ final class Rewrites extends ArchiveJob {
                 .sum();
     }
 
-    /** Returns the time up to which the scans have seen all deletions, or -1. */
-    long scannedMs(long nowMs) {
+    /** Returns whether the scans have seen all deletions. */
+    boolean isScanned() {
         return replica.catalog().entries().stream()
-                .map(this::scanOf)
-                .filter(scan -> scan.deaths() != replica.log.deaths())
-                .mapToLong(Scan::atMs)
-                .min()
-                .orElse(nowMs);
+                .allMatch(entry -> scanOf(entry).deaths() == replica.log.deaths());
     }
 
     @Override
@@ -195,9 +190,7 @@ final class Rewrites extends ArchiveJob {
                                 .toList(),
                         nowMs);
             }
-            return new ArchiveMerge(view, archive, segments, publisher.writer)
-                    .run(nowMs, publisher.replica.context.clock(), publisher::hasEnded).stream()
-                            .toList();
+            return publisher.merge(view, segments, nowMs);
         } catch (CorruptSegmentException e) {
             for (CatalogEntry entry : inputs) {
                 archive.object(entry).discardCopy();

@@ -2,7 +2,6 @@ package io.braid.log.archive;
 
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.CorruptBatchException;
-import io.braid.log.merge.ArchiveMerge;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.rows.BinarySearch;
@@ -140,9 +139,7 @@ final class Uploads extends ArchiveJob {
 
     private List<CatalogEntry> upload(List<Segment> inputs, CompactionView view, long nowMs) throws IOException {
         try {
-            return new ArchiveMerge(view, publisher.replica.open(), inputs, publisher.writer)
-                    .run(nowMs, publisher.replica.context.clock(), publisher::hasEnded).stream()
-                            .toList();
+            return publisher.merge(view, inputs, nowMs);
         } catch (CorruptSegmentException | CorruptBatchException e) {
             // An object without the batch would replace the other replicas' intact copies.
             throw new IOException(

@@ -22,7 +22,7 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
     /** Leaves an unreadable batch unchanged, so that the rewrite continues. The search of its output reports the batch. */
     @Override
     public ByteBuffer apply(PartitionKey partition, ByteBuffer batch) {
-        return apply(new Uuid(partition.idMsb(), partition.idLsb()), partition.partition(), batch);
+        return apply(partition.topicId(), partition.partition(), batch);
     }
 
     private ByteBuffer apply(Uuid topicId, int storedAs, ByteBuffer batch) {

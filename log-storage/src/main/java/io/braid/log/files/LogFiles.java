@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
@@ -26,7 +27,7 @@ import java.util.regex.Pattern;
  * The file names and small metadata files in a shard's directory, and the one place where the log opens its segments
  * and indexes for reading. Immutable and thread-safe.
  */
-public final class LogFiles implements SegmentStore {
+public record LogFiles(Path directory, SegmentStore store, RandomGenerator random) implements SegmentStore {
     public static final String LOG_SUFFIX = ".log";
     static final String INDEX_SUFFIX = ".idx";
     static final String PROPERTIES = "log.properties";
@@ -64,20 +65,13 @@ public final class LogFiles implements SegmentStore {
     private static final Pattern TAG = Pattern.compile("[0-9a-f]{8}");
     private static final Pattern CHECKPOINT = Pattern.compile("checkpoint-(\\d{20})");
 
-    private final Path directory;
-
-    private final SegmentStore store;
-    private final RandomGenerator random;
+    private static final Set<String> SNAPSHOT_NAMES =
+            Set.of(PROPERTIES, MANIFEST, ARCHIVE, KEY_MANIFEST, LEGACY_COMPACTED);
+    private static final List<Pattern> SNAPSHOT_PATTERNS = List.of(SORTED, COMPACTED, SEALED, INDEX, RUN, CHECKPOINT);
 
     /** Describes a log whose files are all read from the local file system. */
     public LogFiles(Path directory) {
         this(directory, SegmentStore.LOCAL, NodeRuntime.SYSTEM.random());
-    }
-
-    public LogFiles(Path directory, SegmentStore store, RandomGenerator random) {
-        this.directory = directory;
-        this.store = store;
-        this.random = random;
     }
 
     /** Opens sealed segments and their indexes through the store, and all other files locally. */
@@ -100,10 +94,6 @@ public final class LogFiles implements SegmentStore {
         }
     }
 
-    public Path directory() {
-        return directory;
-    }
-
     /** The file of an unsealed segment in one of Chronicle's directories. */
     public record Unsealed(int segment, Path path) {}
 
@@ -121,18 +111,10 @@ public final class LogFiles implements SegmentStore {
 
     /** Returns whether a file with this name can be part of a log snapshot. */
     public static boolean isSnapshotName(String name) {
-        return name.equals(PROPERTIES)
-                || name.equals(MANIFEST)
-                || name.equals(ARCHIVE)
-                || name.equals(KEY_MANIFEST)
-                || ShardObjects.ownerOf(name).isPresent()
-                || name.equals(LEGACY_COMPACTED)
-                || SORTED.matcher(name).matches()
-                || COMPACTED.matcher(name).matches()
-                || SEALED.matcher(name).matches()
-                || INDEX.matcher(name).matches()
-                || RUN.matcher(name).matches()
-                || CHECKPOINT.matcher(name).matches();
+        return SNAPSHOT_NAMES.contains(name)
+                || SNAPSHOT_PATTERNS.stream()
+                        .anyMatch(pattern -> pattern.matcher(name).matches())
+                || ShardObjects.ownerOf(name).isPresent();
     }
 
     public Path flushMark() {

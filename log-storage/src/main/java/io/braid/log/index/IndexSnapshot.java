@@ -40,10 +40,7 @@ public final class IndexSnapshot {
 
     /** Returns a partition's index as of a table snapshot, which must not be newer than this snapshot. */
     public PartitionIndex of(PartitionState state) {
-        return of(
-                new PartitionKey(state.idMsb(), state.idLsb(), state.partition()),
-                state.newestSegment(),
-                state.newestActiveRow());
+        return of(PartitionKey.of(state), state.newestSegment(), state.newestActiveRow());
     }
 
     PartitionIndex of(PartitionKey key, int newestSegment, int newestRow) {

@@ -6,26 +6,13 @@ import java.util.Arrays;
  * A sparse index of a segment. Each <em>mark</em> maps an LSN to a file position, and marks are about
  * {@link #SPACING_BYTES} apart, so a short scan from the nearest mark finds any LSN. Immutable and thread-safe.
  */
-public final class LsnMarks {
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record LsnMarks(long[] lsns, long[] positions, int size) {
     /** The minimum distance between two marks. */
     public static final int SPACING_BYTES = 16 << 10;
 
     /** The empty index: scans start at the beginning of the segment. */
     public static final LsnMarks NONE = new LsnMarks(new long[0], new long[0], 0);
-
-    private final long[] lsns;
-    private final long[] positions;
-    private final int size;
-
-    LsnMarks(long[] lsns, long[] positions, int size) {
-        this.lsns = lsns;
-        this.positions = positions;
-        this.size = size;
-    }
-
-    public int size() {
-        return size;
-    }
 
     /** Returns the LSN of the first entry in the document at mark {@code i}. */
     public long lsn(int i) {

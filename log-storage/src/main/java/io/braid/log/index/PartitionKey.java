@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.table.PartitionState;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
@@ -11,6 +12,10 @@ public record PartitionKey(long idMsb, long idLsb, int partition) implements Com
 
     public static PartitionKey of(Uuid topicId, int partition) {
         return new PartitionKey(topicId.getMostSignificantBits(), topicId.getLeastSignificantBits(), partition);
+    }
+
+    public static PartitionKey of(PartitionState state) {
+        return new PartitionKey(state.idMsb(), state.idLsb(), state.partition());
     }
 
     public static PartitionKey of(PartitionTableSnapshot table, int row) {

@@ -62,15 +62,4 @@ public final class SegmentWalk {
     public BatchLocation batch(int i) throws IOException {
         return index.batch(batches, entry.firstRow() + i);
     }
-
-    /** Compares the keys of two entries: topic id as an unsigned number, then partition. */
-    public static int compareKeys(DirectoryEntry one, DirectoryEntry other) {
-        return PartitionKey.compare(
-                one.topicIdMsb(),
-                one.topicIdLsb(),
-                one.partition(),
-                other.topicIdMsb(),
-                other.topicIdLsb(),
-                other.partition());
-    }
 }

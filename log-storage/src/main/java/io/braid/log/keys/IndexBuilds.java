@@ -320,7 +320,8 @@ final class IndexBuilds {
         if (state != null) {
             build.endOffset = build.endOffset < 0 ? state.nextOffset() : build.endOffset;
             build.offset = Math.max(build.offset, state.logStartOffset());
-            batches = index.read(maxWaitMs, () -> LogContents.read(log.views().of(state), build.offset, READ_BYTES));
+            batches = index.read(
+                    maxWaitMs, () -> log.views().of(state).readCopy(build.offset, READ_BYTES, Long.MAX_VALUE));
         }
         int at = 0;
         for (; at < batches.limit() && !keys.isFull(); at += BatchHeader.sizeInBytes(batches, at)) {

@@ -177,7 +177,7 @@ final class LiveEntries implements AutoCloseable {
     }
 
     private ByteBuffer read(PartitionView view, long offset, int maxBytes) throws IOException {
-        return index.read(STORE_WAIT_MS, () -> LogContents.read(view, offset, maxBytes));
+        return index.read(STORE_WAIT_MS, () -> view.readCopy(offset, maxBytes, Long.MAX_VALUE));
     }
 
     @Override

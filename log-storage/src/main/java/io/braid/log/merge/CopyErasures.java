@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Selects the copies whose {@link Original} has been compacted since their last pass. A copy is at most as large as the
@@ -39,10 +38,8 @@ final class CopyErasures {
     /** @param finished the results of earlier scans, which this scan updates */
     CopyErasures(List<Original> all, Map<PartitionKey, Progress> finished, CompactionBudget budget) {
         for (Original original : all) {
-            Uuid id = original.topicId();
-            originals.put(
-                    new PartitionKey(id.getMostSignificantBits(), id.getLeastSignificantBits(), original.storedAs()),
-                    original);
+
+            originals.put(PartitionKey.of(original.topicId(), original.storedAs()), original);
         }
         this.finished = finished;
         this.budget = budget;

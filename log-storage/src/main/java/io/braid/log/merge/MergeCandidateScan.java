@@ -37,7 +37,6 @@ record MergeCandidateScan(
      * The result of a scan.
      *
      * @param inputs the adjacent segments to merge; empty if no merge is worthwhile
-     * @param reason the reason for the merge
      * @param activeIsDead whether the active segment must be sealed because of its dead batches
      * @param waitsForCheckpoint the bytes that can be freed after the next checkpoint, or {@link Long#MAX_VALUE} if some have
      *     reached their maximum age
@@ -49,7 +48,6 @@ record MergeCandidateScan(
      */
     record Result(
             List<Segment> inputs,
-            Optional<MergePlanner.Reason> reason,
             boolean activeIsDead,
             long waitsForCheckpoint,
             long waitsForLsn,
@@ -67,7 +65,6 @@ record MergeCandidateScan(
     Result run(
             SegmentUsages usage,
             MergePlanner planner,
-            long sortAfterMs,
             long minActiveBytes,
             long nowMs,
             long spaceBytes,
@@ -99,7 +96,7 @@ record MergeCandidateScan(
                     && segment.deletedByMs() >= nowMs - EXPIRES_SOON_MS
                     && segment.deletedByMs() <= nowMs + EXPIRES_SOON_MS;
             incomplete |= expiresSoon;
-            boolean old = nowMs - segment.info().sealedMs() >= sortAfterMs;
+            boolean old = nowMs - segment.info().sealedMs() >= planner.limits().sortAfterMs();
             candidates.add(new MergePlanner.Candidate(
                     eligible && used.keptBatches() > 0 && !expiresSoon && !segment.isCorrupt(),
                     segment.endPosition(),
@@ -120,7 +117,6 @@ record MergeCandidateScan(
         Optional<MergePlanner.Plan> plan = planner.plan(candidates, nowMs, spaceBytes);
         return new Result(
                 plan.map(found -> looked.subList(found.from(), found.to() + 1)).orElse(List.of()),
-                plan.map(MergePlanner.Plan::reason),
                 isActiveDead(minActiveBytes),
                 overdue ? Long.MAX_VALUE : waiting,
                 waitsForLsn,

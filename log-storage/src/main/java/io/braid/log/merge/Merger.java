@@ -338,11 +338,11 @@ public final class Merger {
     private MergeCandidateScan.Result scan(MergeCandidateScan scan, MergePlanner planner, long nowMs, long space)
             throws IOException {
 
+        long minActiveBytes = context.config().segmentBytesMin() / 2;
         return scan.run(
                 usage,
                 planner,
-                config.sortAfterMs(),
-                context.config().segmentBytesMin() / 2,
+                minActiveBytes,
                 nowMs,
                 space,
                 !context.directory().writable());

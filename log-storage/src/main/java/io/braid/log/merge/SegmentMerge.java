@@ -81,13 +81,13 @@ final class SegmentMerge implements MergeSlices.Merge {
         holders.clear();
         DirectoryEntry first = null;
         for (DirectoryEntry head : heads) {
-            first = head != null && (first == null || SegmentWalk.compareKeys(head, first) < 0) ? head : first;
+            first = head != null && (first == null || head.key().compareTo(first.key()) < 0) ? head : first;
         }
         if (first == null) {
             return false;
         }
         for (int i = 0; i < heads.size(); i++) {
-            if (heads.get(i) != null && SegmentWalk.compareKeys(heads.get(i), first) == 0) {
+            if (heads.get(i) != null && heads.get(i).key().equals(first.key())) {
                 holders.add(i);
                 batchesLeft += heads.get(i).batches();
             }

@@ -4,6 +4,7 @@ import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.IoFunction;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
+import io.braid.log.entry.EntryRun;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.PartitionIndex;
@@ -21,6 +22,7 @@ import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -199,6 +201,11 @@ public final class PartitionView implements ReadableRecords {
             }
             return runs.size() == 1 ? view.read(runs.get(0), alloc) : view.read(runs, alloc);
         });
+    }
+
+    /** Like {@link #read}, but returns at least one batch, in a buffer on the heap. */
+    public ByteBuffer readCopy(long offset, int maxBytes, long endOffset) throws IOException {
+        return EntryRun.takeBytes(read(offset, maxBytes, true, endOffset, PooledByteBufAllocator.DEFAULT));
     }
 
     /** Receives the result of {@link #withBatch}, possibly more than once. */

@@ -36,12 +36,10 @@ public record DamagedObject(ObjectStore store, ShardKeys keys, StoredObject stor
         };
         for (int next = 0; next < stored.blocks(); ) {
             int first = next;
-            int count = Math.min(ObjectFormat.REQUEST_BLOCKS, stored.blocks() - first);
-            ByteBuffer rows =
-                    tail.slice(stored.indexBytes() + first * ObjectFormat.ROW_BYTES, count * ObjectFormat.ROW_BYTES);
+            ByteBuffer rows = stored.requestRows(tail, first);
             next = StoreException.succeeds(
                             () -> ObjectFormat.download(store, keys.segment(stored.name()), stored, first, rows, sink))
-                    ? first + count
+                    ? first + ObjectFormat.REQUEST_BLOCKS
                     : holes.nextSetBit(first) + 1;
         }
         return holes;

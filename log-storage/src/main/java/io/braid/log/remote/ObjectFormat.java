@@ -167,14 +167,8 @@ public final class ObjectFormat {
         downloadTail(store, key, object, tail);
         ByteBuffer bytes = ByteBuffer.wrap(tail.toByteArray());
         for (int first = 0; first < object.blocks(); first += REQUEST_BLOCKS) {
-            int count = Math.min(REQUEST_BLOCKS, object.blocks() - first);
-            download(
-                    store,
-                    key,
-                    object,
-                    first,
-                    bytes.slice(object.indexBytes() + first * ROW_BYTES, count * ROW_BYTES),
-                    (block, data) -> {});
+
+            download(store, key, object, first, object.requestRows(bytes, first), (block, data) -> {});
         }
     }
 

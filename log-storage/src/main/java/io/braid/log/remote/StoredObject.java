@@ -1,5 +1,7 @@
 package io.braid.log.remote;
 
+import java.nio.ByteBuffer;
+
 /**
  * The layout of a segment in the store; see {@link ObjectFormat}.
  *
@@ -24,5 +26,11 @@ public record StoredObject(ObjectName name, long sizeBytes, long dataBytes, int 
 
     long tailPosition() {
         return sizeBytes - tailBytes();
+    }
+
+    /** Returns the rows of the block table for one request from block {@code first} on, given the object's tail. */
+    ByteBuffer requestRows(ByteBuffer tail, int first) {
+        int count = Math.min(ObjectFormat.REQUEST_BLOCKS, blocks() - first);
+        return tail.slice(indexBytes + first * ObjectFormat.ROW_BYTES, count * ObjectFormat.ROW_BYTES);
     }
 }

@@ -78,7 +78,7 @@ final class TimeSearch {
         if (batches.compactedEnd() > 0) {
             return batches.firstNotOlder(cutoffMs, fromOffset, endOffset);
         }
-        PartitionKey key = new PartitionKey(state.idMsb(), state.idLsb(), state.partition());
+        PartitionKey key = PartitionKey.of(state);
         int first = BinarySearch.first(segments, segment -> segment.reachedMs >= cutoffMs);
         for (int i = first; i < segments.size(); i++) {
             Sealed segment = segments.get(i);

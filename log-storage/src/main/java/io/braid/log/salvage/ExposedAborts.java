@@ -1,11 +1,9 @@
 package io.braid.log.salvage;
 
-import io.braid.log.entry.EntryRun;
 import io.braid.log.read.PartitionView;
 import io.braid.log.table.PartitionState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -48,8 +46,7 @@ final class ExposedAborts {
     long lastOffset(PartitionView view, long endOffset) throws IOException {
         long next = Math.max(state.logStartOffset(), view.compactedEnd());
         while (next < endOffset) {
-            ByteBuffer batches =
-                    EntryRun.takeBytes(view.read(next, READ_BYTES, true, endOffset, PooledByteBufAllocator.DEFAULT));
+            ByteBuffer batches = view.readCopy(next, READ_BYTES, endOffset);
             if (batches.limit() == 0) {
                 onGap();
                 break;

@@ -71,17 +71,17 @@ final class Gaps {
 
     /** Finds the gap between a partition's last archived batch and its local batches. */
     private boolean checkEnd(PartitionState state) throws IOException {
-        Before before = latest.getOrDefault(keyOf(state), Before.NOTHING);
+        Before before = latest.getOrDefault(PartitionKey.of(state), Before.NOTHING);
         CatalogEntry last = lostInOrder.get(lostInOrder.size() - 1);
         if (before.segment() < last.info().firstSegment()) {
-            in(last).put(keyOf(state), new Gap(before, firstUncompacted(state, before.endOffset())));
+            in(last).put(PartitionKey.of(state), new Gap(before, firstUncompacted(state, before.endOffset())));
         }
         return true;
     }
 
     /** A compacted object may have had any compacted offset of the partitions between its neighbors in the run. */
     private boolean checkCompacted(CatalogEntry lost, PartitionState state) throws IOException {
-        PartitionKey key = keyOf(state);
+        PartitionKey key = PartitionKey.of(state);
         if (log.segments().compacted().members().stream()
                 .filter(member -> member.run() == lost.run())
                 .allMatch(member -> member.segment().ordinal() < lost.info().firstSegment()
@@ -107,9 +107,5 @@ final class Gaps {
             from = cursor.baseOffset() > next ? cursor.baseOffset() : from;
         }
         return next < state.nextOffset() ? state.nextOffset() : from;
-    }
-
-    private static PartitionKey keyOf(PartitionState state) {
-        return new PartitionKey(state.idMsb(), state.idLsb(), state.partition());
     }
 }

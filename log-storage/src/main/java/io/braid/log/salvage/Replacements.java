@@ -6,7 +6,6 @@ import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
-import io.braid.log.entry.EntryRun;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
@@ -33,7 +32,6 @@ import io.braid.log.table.EpochTable;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import io.braid.protocol.records.BatchHeader;
-import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -297,9 +295,7 @@ final class Replacements implements AutoCloseable {
         BatchCursor cursor = log.index().of(state).from(Math.max(fromOffset, state.logStartOffset()));
         while (writer.batchBytes() < MAX_COPIED_BYTES && cursor.next()) {
             long offset = cursor.lastOffset();
-            ByteBuffer batch = RemoteWaits.during(
-                    () -> false,
-                    () -> EntryRun.takeBytes(view.read(offset, 0, true, offset + 1, PooledByteBufAllocator.DEFAULT)));
+            ByteBuffer batch = RemoteWaits.during(() -> false, () -> view.readCopy(offset, 0, offset + 1));
             if (!isDoubtful(cursor.segment(), cursor.position())
                     && !state.aborted().contains(BatchHeader.producerId(batch, 0), offset)) {
                 writer.add(view.lsnOf(offset).orElseThrow(), batch);

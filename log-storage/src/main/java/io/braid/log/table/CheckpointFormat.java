@@ -156,8 +156,8 @@ final class CheckpointFormat {
     }
 
     static void writeIncremental(Path file, Checkpoint.Snapshot snapshot, List<Long> runs) throws IOException {
-        PartitionTableSnapshot cached = snapshot.tables().partitions;
-        List<TransactionSnapshot.Open> open = snapshot.tables().transactions.open();
+        PartitionTableSnapshot cached = snapshot.tables().cached();
+        List<TransactionSnapshot.Open> open = snapshot.tables().transactions().open();
         Map<Integer, Long> tags = tags(snapshot);
         tags.put(TAG_PARTITIONS, (long) cached.size());
         tags.put(TAG_STARTS_MOVED, snapshot.startsMoved() ? 1L : 0L);

@@ -41,7 +41,7 @@ final class FullCheckpointWriter {
                 CheckpointFormat.epochs(snapshot),
                 Section.of(CheckpointFormat.PARTITIONS, CheckpointFormat.PARTITION_BYTES, partitions),
                 Section.of(CheckpointFormat.PRODUCERS, CheckpointFormat.PRODUCER_BYTES, producers)));
-        int open = tables.transactions.open().size();
+        int open = tables.transactions().open().size();
         if (open > 0 || aborted > 0) {
             sections.add(Section.of(CheckpointFormat.OPEN_TRANSACTIONS, CheckpointFormat.OPEN_BYTES, open));
             sections.add(Section.of(CheckpointFormat.ABORTED_TRANSACTIONS, CheckpointFormat.ABORTED_BYTES, aborted));
@@ -71,7 +71,7 @@ final class FullCheckpointWriter {
     }
 
     private int cachedRow(PartitionState state) {
-        return tables.partitions.find(state.idMsb(), state.idLsb(), state.partition());
+        return tables.cached().find(state.idMsb(), state.idLsb(), state.partition());
     }
 
     private int producersOf(PartitionState state) throws IOException {
@@ -106,7 +106,8 @@ final class FullCheckpointWriter {
     }
 
     private void writeOpen(RowFileWriter writer) throws IOException {
-        List<TransactionSnapshot.Open> open = new ArrayList<>(tables.transactions.open());
+        List<TransactionSnapshot.Open> open =
+                new ArrayList<>(tables.transactions().open());
         open.sort(Comparator.comparing(one -> fileRows.get(one.partitionRow())));
         for (TransactionSnapshot.Open one : open) {
             CheckpointFormat.writeOpen(writer.row().putInt(fileRows.get(one.partitionRow())), one);

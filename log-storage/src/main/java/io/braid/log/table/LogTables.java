@@ -76,7 +76,7 @@ public final class LogTables implements AutoCloseable {
 
     /** Returns whether no producer can have expired since a snapshot. */
     public boolean expiresAsIn(TableSnapshot snapshot) {
-        return snapshot.producers.expiredBeforeMs() == producers.expiredBeforeMs();
+        return snapshot.producers().expiredBeforeMs() == producers.expiredBeforeMs();
     }
 
     /** Starts a request for rows that may not be cached. */
@@ -145,7 +145,7 @@ public final class LogTables implements AutoCloseable {
      * covers may be undone afterward.
      */
     public void install(TableFlush flush) {
-        int generation = flush.tables.generations.current();
+        int generation = flush.tables.generations().current();
         if (generation + 1 != partitions.generations().current()) {
             throw new IllegalStateException("a later flush has started");
         }

@@ -44,11 +44,12 @@ public final class TableFlush {
      */
     public void write(RunStore store, IntUnaryOperator newestBelow) throws IOException {
         UnflushedEntries changes = new UnflushedEntries(tables, row -> {
-            int newest = tables.partitions.newestSegment(row);
+            int newest = tables.cached().newestSegment(row);
             return newest < firstUnindexedSegment ? newest : newestBelow.applyAsInt(row);
         });
-        StateRuns.Filter filter = StateEntries.withoutProducersBefore(tables.producers.expiredBeforeMs());
-        StateRuns before = tables.stored.runs();
+        StateRuns.Filter filter =
+                StateEntries.withoutProducersBefore(tables.producers().expiredBeforeMs());
+        StateRuns before = tables.stored().runs();
         written = changes.size() == 0 && !before.isSmall()
                 ? before.share()
                 : before.with(changes, changes.size() + changedProducers, deletedEntries, filter, store, budget);
@@ -56,7 +57,7 @@ public final class TableFlush {
 
     /** Returns the ids of the runs that the tables used when the flush started. */
     public List<Long> runsBefore() {
-        return tables.stored.runs().ids();
+        return tables.stored().runs().ids();
     }
 
     /** Returns the runs that hold the entire snapshot, or null if they have not been written. */

@@ -23,7 +23,7 @@ public final class TableReader implements AutoCloseable {
 
     TableReader(TableSnapshot tables) throws SegmentDeletedException {
         this.tables = tables;
-        this.stored = tables.stored;
+        this.stored = tables.stored();
         this.lookups = stored.runs().reader();
     }
 
@@ -47,7 +47,7 @@ public final class TableReader implements AutoCloseable {
 
     /** Visits a topic's partitions from {@code from} to {@code to}, exclusive, in order. */
     public void forEachIn(long idMsb, long idLsb, int from, int to, PartitionState.Visitor visitor) throws IOException {
-        PartitionTableSnapshot cached = tables.partitions;
+        PartitionTableSnapshot cached = tables.cached();
         forEach(
                 StateEntries.partitionKey(new StateKey(), idMsb, idLsb, from),
                 row -> cached.partition(row) >= from && cached.partition(row) < to && cached.topicIdMsb(row) == idMsb,
@@ -59,8 +59,7 @@ public final class TableReader implements AutoCloseable {
 
     private void forEach(StateKey from, IntPredicate rows, PartitionState.Visitor visitor) throws IOException {
         try (StateReader reader = stored.runs().reader()) {
-            StateSource source =
-                    reader.scan(new UnflushedEntries(tables, tables.partitions::newestSegment, rows), from);
+            StateSource source = reader.scan(new UnflushedEntries(tables, tables.cached()::newestSegment, rows), from);
             while (source.next()) {
                 StateKey found = source.key();
                 if (!StateEntries.isProducer(found) && StateEntries.partition(found) >= 0 && found.compare(from) >= 0) {
@@ -79,7 +78,7 @@ public final class TableReader implements AutoCloseable {
 
     /** Visits each topic that has cached partitions. All other topics are in the runs. */
     public void forEachCachedTopic(Consumer<Uuid> visitor) {
-        PartitionTableSnapshot cached = tables.partitions;
+        PartitionTableSnapshot cached = tables.cached();
         cached.forEach(row -> {
             if (cached.isFirstOfTopic(row)) {
                 visitor.accept(new Uuid(cached.topicIdMsb(row), cached.topicIdLsb(row)));
@@ -118,34 +117,34 @@ public final class TableReader implements AutoCloseable {
     /** Visits a partition's producers that have not expired, by ascending id. The visitor must not use this reader. */
     public void forEachProducer(long idMsb, long idLsb, int partition, ProducerState.Visitor visitor)
             throws IOException {
-        int row = tables.partitions.find(idMsb, idLsb, partition);
+        int row = tables.cached().find(idMsb, idLsb, partition);
         IntArrayList cached = new IntArrayList();
         if (row >= 0) {
-            tables.producers.forEach(tables.partitions, row, cached::addInt);
+            tables.producers().forEach(tables.cached(), row, cached::addInt);
         }
         int next = 0;
         StateEntries.producerKey(key, idMsb, idLsb, partition, 0);
-        StateSource source = row >= 0 && tables.partitions.hasAllProducers(row)
+        StateSource source = row >= 0 && tables.cached().hasAllProducers(row)
                 ? null
                 : stored.scanTopic(lookups, key).orElse(null);
         while (source != null && source.next() && source.key().shared(key) >= 3) {
             long producerId = StateEntries.producerId(source.key());
             boolean isCached = false;
-            while (next < cached.size() && tables.producers.producerId(cached.getInt(next)) <= producerId) {
-                isCached = tables.producers.producerId(cached.getInt(next)) == producerId;
-                visit(tables.producers.state(cached.getInt(next++)), visitor);
+            while (next < cached.size() && tables.producers().producerId(cached.getInt(next)) <= producerId) {
+                isCached = tables.producers().producerId(cached.getInt(next)) == producerId;
+                visit(tables.producers().state(cached.getInt(next++)), visitor);
             }
             if (!isCached && source.value() != null) {
                 visit(StateEntries.readProducer(source.key(), source.value()), visitor);
             }
         }
         while (next < cached.size()) {
-            visit(tables.producers.state(cached.getInt(next++)), visitor);
+            visit(tables.producers().state(cached.getInt(next++)), visitor);
         }
     }
 
     private void visit(ProducerState producer, ProducerState.Visitor visitor) throws IOException {
-        if (producer.timestampMs() >= tables.producers.expiredBeforeMs()) {
+        if (producer.timestampMs() >= tables.producers().expiredBeforeMs()) {
             visitor.visit(producer);
         }
     }

@@ -10,35 +10,19 @@ import org.apache.kafka.common.Uuid;
 /**
  * The state of all of a shard's partitions at one moment: the cached rows, and the runs for the rest. Immutable and
  * thread-safe. It does not keep the runs open, so open a {@link #reader} soon and keep that for long work.
+ *
+ * @param cached the cached rows, which include every partition with a batch in a segment that is not sealed
  */
-public final class TableSnapshot {
-    final PartitionTableSnapshot partitions;
-    final ProducerSnapshot producers;
-    final TransactionSnapshot transactions;
-    final StoredState stored;
-    final Generations generations;
+public record TableSnapshot(
+        PartitionTableSnapshot cached,
+        ProducerSnapshot producers,
+        TransactionSnapshot transactions,
+        StoredState stored,
+        Generations generations) {
 
-    TableSnapshot(
-            PartitionTableSnapshot partitions,
-            ProducerSnapshot producers,
-            TransactionSnapshot transactions,
-            StoredState stored,
-            Generations generations) {
-        this.partitions = partitions;
-        this.producers = producers;
-        this.transactions = transactions;
-        this.stored = stored;
-        this.generations = generations;
-    }
-
-    /** Returns the cached rows. They include every partition with a batch in a segment that is not sealed. */
-    public PartitionTableSnapshot cached() {
-        return partitions;
-    }
-
-    /** Returns the number of partitions, cached or not. */
+    /** Returns the number of cached, cached or not. */
     public int size() {
-        return partitions.size();
+        return cached.size();
     }
 
     /**
@@ -72,13 +56,12 @@ public final class TableSnapshot {
     }
 
     PartitionState findCached(long idMsb, long idLsb, int partition) {
-        int row = partitions.find(idMsb, idLsb, partition);
+        int row = cached.find(idMsb, idLsb, partition);
         return row < 0 ? null : stateOf(row);
     }
 
     /** Returns the state in a row of {@link #cached}. */
     public PartitionState stateOf(int row) {
-        return partitions.state(
-                row, transactions.firstOpen(row, partitions.nextOffset(row)), transactions.aborted(row));
+        return cached.state(row, transactions.firstOpen(row, cached.nextOffset(row)), transactions.aborted(row));
     }
 }

@@ -37,18 +37,18 @@ final class UnflushedEntries implements StateSource {
     /** Includes only some of the cached rows, which saves sorting the others. */
     UnflushedEntries(TableSnapshot tables, IntUnaryOperator newestSegment, IntPredicate included) {
         this.tables = tables;
-        this.partitions = tables.partitions;
+        this.partitions = tables.cached();
         this.newestSegment = newestSegment;
         IntArrayList found = new IntArrayList();
         partitions.forEach(one -> {
             if (included.test(one)
-                    && tables.generations.isUnflushed(partitions.generation(one), partitions.newestSegment(one))) {
+                    && tables.generations().isUnflushed(partitions.generation(one), partitions.newestSegment(one))) {
                 found.addInt(one);
             }
         });
         this.rows = found.toIntArray();
         RowSort.sort(rows, partitions::compare);
-        this.deletedTopics = tables.stored.deletedTopics().toArray(Uuid[]::new);
+        this.deletedTopics = tables.stored().deletedTopics().toArray(Uuid[]::new);
         Arrays.sort(
                 deletedTopics,
                 Comparator.comparingLong((Uuid id) -> id.getMostSignificantBits() + Long.MIN_VALUE)
@@ -61,7 +61,7 @@ final class UnflushedEntries implements StateSource {
     }
 
     private void addProducer(int producer) {
-        if (tables.generations.isUnflushed(tables.producers.generation(producer))) {
+        if (tables.generations().isUnflushed(tables.producers().generation(producer))) {
             producers.addInt(producer);
         }
     }
@@ -69,7 +69,7 @@ final class UnflushedEntries implements StateSource {
     @Override
     public boolean next() {
         if (nextProducer < producers.size()) {
-            long producerId = tables.producers.producerId(producers.getInt(nextProducer++));
+            long producerId = tables.producers().producerId(producers.getInt(nextProducer++));
             StateEntries.producerKey(key, key.part(0), key.part(1), partitions.partition(row), producerId);
             return true;
         }
@@ -93,7 +93,7 @@ final class UnflushedEntries implements StateSource {
             nextRow++;
             nextProducer = 0;
             producers.clear();
-            tables.producers.forEach(partitions, row, addProducer);
+            tables.producers().forEach(partitions, row, addProducer);
         }
         return hasRow;
     }
@@ -109,7 +109,7 @@ final class UnflushedEntries implements StateSource {
             return null;
         }
         return StateEntries.isProducer(key)
-                ? StateEntries.write(value, tables.producers.state(producers.getInt(nextProducer - 1)))
+                ? StateEntries.write(value, tables.producers().state(producers.getInt(nextProducer - 1)))
                 : StateEntries.write(value, tables.stateOf(row), newestSegment.applyAsInt(row));
     }
 }
