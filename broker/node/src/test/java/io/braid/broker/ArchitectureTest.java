@@ -133,7 +133,6 @@ class ArchitectureTest {
             "CheckpointReader",
             "CheckpointFormat",
             "FullCheckpointWriter",
-            "PackedIndexBuilder",
             "SortedIndexBuilder",
             "SegmentIndex",
             "SegmentIndexBuilder",

@@ -1,6 +1,7 @@
 package io.braid.log.archive;
 
 import java.io.IOException;
+import java.util.Set;
 
 /**
  * One kind of background work on an archive, with its own backoff so that a failure does not hold up the other kinds. A
@@ -9,9 +10,20 @@ import java.io.IOException;
 abstract class ArchiveJob {
     private static final long MIN_BACKOFF_MS = 100;
 
+    private final Set<Trait> traits;
     private long backoffMs;
     private long retryMs;
     private String failure;
+
+    /** A property that affects when a job may run. A job whose traits change overrides the methods that report them. */
+    enum Trait {
+        UPLOADS,
+        ALLOWS_COMPACTION
+    }
+
+    ArchiveJob(Trait... traits) {
+        this.traits = Set.of(traits);
+    }
 
     /** The part of a job that blocks. */
     interface Task {
@@ -26,12 +38,12 @@ abstract class ArchiveJob {
 
     /** Returns whether the job writes segments. */
     boolean uploads() {
-        return false;
+        return traits.contains(Trait.UPLOADS);
     }
 
     /** Returns whether the job leaves the segments that a compaction pass reads or writes untouched. */
     boolean allowsCompaction() {
-        return false;
+        return traits.contains(Trait.ALLOWS_COMPACTION);
     }
 
     final boolean isReady(long nowMs) {

@@ -36,6 +36,8 @@ final class CatalogFollower extends ArchiveJob {
     private record Blockage(ObjectName catalog, String reason, long sinceMs) {}
 
     CatalogFollower(ReplicaArchive replica, LocalCopies copies) {
+        // The jobs that change what a pass reads exclude it until their catalog is applied.
+        super(Trait.ALLOWS_COMPACTION);
         this.replica = replica;
         this.copies = copies;
         this.known = replica.catalog();
@@ -63,11 +65,6 @@ final class CatalogFollower extends ArchiveJob {
     void onKnown(Catalog catalog) {
         known = catalog;
         neededLsn = 0;
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true; // the jobs that change what a pass reads exclude it until their catalog is applied
     }
 
     @Override

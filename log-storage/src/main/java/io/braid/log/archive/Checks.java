@@ -48,6 +48,7 @@ final class Checks extends ArchiveJob {
             CatalogFollower follower,
             Repairs repairs,
             Supplier<Optional<Leadership>> leadership) {
+        super(Trait.ALLOWS_COMPACTION);
         this.replica = replica;
         this.follower = follower;
         this.repairs = repairs;
@@ -75,11 +76,6 @@ final class Checks extends ArchiveJob {
                 && failure() == null
                 && follower.failure() == null
                 && (requested || servesRequest || repairs.isPending());
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true;
     }
 
     @Override

@@ -17,6 +17,7 @@ final class MoveChecks extends ArchiveJob {
     private long validUntilMs = Long.MIN_VALUE;
 
     MoveChecks(ReplicaArchive replica) {
+        super(Trait.ALLOWS_COMPACTION);
         this.replica = replica;
     }
 
@@ -28,11 +29,6 @@ final class MoveChecks extends ArchiveJob {
                     .forEach(queue::add);
         }
         return queue.isEmpty();
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true;
     }
 
     @Override

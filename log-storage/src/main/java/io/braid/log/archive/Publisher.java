@@ -40,6 +40,7 @@ final class Publisher extends ArchiveJob {
     private volatile boolean ended;
 
     Publisher(ReplicaArchive replica, int epoch) {
+        super(Trait.ALLOWS_COMPACTION);
         this.replica = replica;
         this.writer = new ObjectWriter(replica.context.objects(), epoch);
     }
@@ -110,11 +111,6 @@ final class Publisher extends ArchiveJob {
     /** Any thread. */
     boolean hasEnded() {
         return ended || replica.isStopped();
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true;
     }
 
     @Override

@@ -33,6 +33,7 @@ final class Repairs extends ArchiveJob {
     private boolean repaired;
 
     Repairs(ReplicaArchive replica, CatalogFollower follower, Supplier<Optional<Leadership>> leadership) {
+        super(Trait.UPLOADS);
         this.replica = replica;
         this.follower = follower;
         this.leadership = leadership;
@@ -62,11 +63,6 @@ final class Repairs extends ArchiveJob {
 
     boolean isPending() {
         return isWorking() || repaired;
-    }
-
-    @Override
-    boolean uploads() {
-        return true;
     }
 
     @Override

@@ -48,6 +48,7 @@ final class Rewrites extends ArchiveJob {
     }
 
     Rewrites(Publisher publisher, ArchiveRun run, CompactedUploads compacted) {
+        super(Trait.UPLOADS);
         this.publisher = publisher;
         this.replica = publisher.replica;
         this.run = run;
@@ -72,11 +73,6 @@ final class Rewrites extends ArchiveJob {
     boolean isScanned() {
         return replica.catalog().entries().stream()
                 .allMatch(entry -> scanOf(entry).deaths() == replica.log.deaths());
-    }
-
-    @Override
-    boolean uploads() {
-        return true;
     }
 
     @Override

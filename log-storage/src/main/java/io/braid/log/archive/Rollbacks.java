@@ -20,14 +20,10 @@ final class Rollbacks extends ArchiveJob {
     private final CatalogFollower follower;
 
     Rollbacks(Publisher publisher, CatalogFollower follower) {
+        super(Trait.ALLOWS_COMPACTION);
         this.publisher = publisher;
         this.replica = publisher.replica;
         this.follower = follower;
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true;
     }
 
     @Override

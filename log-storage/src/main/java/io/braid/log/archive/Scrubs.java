@@ -29,15 +29,11 @@ final class Scrubs extends ArchiveJob {
     private long nextMs;
 
     Scrubs(ReplicaArchive replica) {
+        super(Trait.ALLOWS_COMPACTION);
         this.replica = replica;
         this.remote = replica.remote();
         this.salt = remote.newName(0).id();
         schedule();
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true;
     }
 
     @Override

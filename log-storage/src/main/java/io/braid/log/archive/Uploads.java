@@ -36,6 +36,7 @@ final class Uploads extends ArchiveJob {
     private boolean cutNow;
 
     Uploads(Publisher publisher, CompactedUploads compacted) {
+        super(Trait.UPLOADS, Trait.ALLOWS_COMPACTION);
         this.publisher = publisher;
         this.compacted = compacted;
         this.log = publisher.replica.log;
@@ -85,16 +86,6 @@ final class Uploads extends ArchiveJob {
     long pendingSinceMs() {
         Map.Entry<Long, Long> oldest = pendingMs.higherEntry(archivedLsn());
         return oldest == null ? uncutSinceMs : oldest.getValue();
-    }
-
-    @Override
-    boolean uploads() {
-        return true;
-    }
-
-    @Override
-    boolean allowsCompaction() {
-        return true;
     }
 
     @Override

@@ -50,10 +50,10 @@ public record ActiveIndexView(int segment, RowView fields, int rows, LsnMarks ma
     }
 
     public BatchLocation batch(int row) {
-        return row(row, -1).location(segment);
+        return row(row).location(segment);
     }
 
-    BatchRow row(int row, long lsn) {
+    BatchRow row(int row) {
         return new BatchRow(
                 baseOffset(row),
                 fields.getInt(row, ActiveRow.LAST_OFFSET_DELTA),
@@ -62,7 +62,7 @@ public record ActiveIndexView(int segment, RowView fields, int rows, LsnMarks ma
                 leaderEpoch(row),
                 maxTimestamp(row),
                 runningMaxTimestamp(row),
-                lsn);
+                -1);
     }
 
     public long baseOffset(int row) {

@@ -1,16 +1,12 @@
 package io.braid.log.index;
 
-import io.braid.log.rows.RowFileWriter;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
-import java.util.Arrays;
+import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * Builds an index with fixed-size rows without the shard's tables, either for a sorted segment or to replace a lost index from scanned
- * entries. Owned by one thread.
- */
-public final class SegmentIndexBuilder implements SortedIndexBuilder {
+/** Builds an index with fixed-size rows from the scanned entries of an unsorted segment, to replace a lost one. Owned by one thread. */
+public final class SegmentIndexBuilder {
     /** Finds a partition's newest segment before the one being indexed, or returns -1. */
     public interface PreviousSegment {
         int of(PartitionKey key) throws IOException;
@@ -19,8 +15,6 @@ public final class SegmentIndexBuilder implements SortedIndexBuilder {
     private final PartitionTable partitions = new PartitionTable();
     private final ActiveIndex index;
     private final PreviousSegment previous;
-    /** The LSN of each batch, by row. Empty unless batches are added with their LSNs. */
-    private long[] lsns = new long[0];
 
     /**
      * Creates an empty builder.
@@ -33,7 +27,7 @@ public final class SegmentIndexBuilder implements SortedIndexBuilder {
     }
 
     /** Adds a batch. Each partition's batches must be added in offset order. */
-    public void addWithoutLsn(PartitionKey key, BatchRow batch) throws IOException {
+    public void add(PartitionKey key, BatchRow batch) throws IOException {
         int row = partitions.find(key.idMsb(), key.idLsb(), key.partition());
         if (row < 0) {
             row = partitions.findOrAdd(key.idMsb(), key.idLsb(), key.partition());
@@ -50,25 +44,14 @@ public final class SegmentIndexBuilder implements SortedIndexBuilder {
                 batch.maxTimestamp());
     }
 
-    @Override
-    public void add(PartitionKey key, BatchRow batch) throws IOException {
-        int row = index.rows();
-        if (row >= lsns.length) {
-            lsns = Arrays.copyOf(lsns, Math.max(64, 2 * row));
-        }
-        lsns[row] = batch.lsn();
-        addWithoutLsn(key, batch);
-    }
-
     /** See {@link ActiveIndex#mark}. */
     public void mark(long lsn, long framePosition) {
         index.mark(lsn, framePosition);
     }
 
-    @Override
-    public long write(RowFileWriter.Target target, SegmentInfo info, SegmentIndexes older) throws IOException {
-        SegmentKeys keys = new SegmentKeys(partitions.snapshot(), index.view());
-        return SegmentIndexWriter.of(info, keys, index.view(), lsns, older).writeFixed(target);
+    /** Writes the index file like {@link SegmentIndexWriter#write} and returns its size in bytes. */
+    public long write(Path file, SegmentInfo info, SegmentIndexes older) throws IOException {
+        return SegmentIndexWriter.write(file, info, partitions.snapshot(), index.view(), older, false);
     }
 
     /**

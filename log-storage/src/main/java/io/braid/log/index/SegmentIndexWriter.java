@@ -44,19 +44,13 @@ public record SegmentIndexWriter(
             SegmentIndexes older,
             boolean packed)
             throws IOException {
-        SegmentIndexWriter writer = of(info, new SegmentKeys(partitions, index), index, new long[0], older);
-        RowFileWriter.Target target = RowFileWriter.Target.of(file);
-        return packed ? writer.writePacked(target) : writer.writeFixed(target);
+        return pack(info, new SegmentKeys(partitions, index), index, older)
+                .write(RowFileWriter.Target.of(file), packed);
     }
 
-    /**
-     * Packs an in-memory index in key order.
-     *
-     * @param lsns the LSN of each batch by row; empty unless the segment is sorted
-     */
-    static SegmentIndexWriter of(
-            SegmentInfo info, SegmentKeys keys, ActiveIndexView index, long[] lsns, SegmentIndexes older)
-            throws IOException {
+    /** Packs an in-memory index in key order. */
+    private static SegmentIndexWriter pack(
+            SegmentInfo info, SegmentKeys keys, ActiveIndexView index, SegmentIndexes older) throws IOException {
         SegmentLinks links = new SegmentLinks(older);
         PagePacker packer = new PagePacker(info.firstSegment());
         long omittedBytes = index.bytesBefore(info.endPosition());
@@ -76,15 +70,19 @@ public record SegmentIndexWriter(
             while (count > 0) {
                 int row = chain[--count];
                 omittedBytes -= index.sizeBytes(row);
-                packer.add(index.row(row, lsns.length > 0 ? lsns[row] : -1));
+                packer.add(index.row(row));
             }
             PartitionKey key = keys.key(i);
             packer.endPartition(key, links.of(key, previous));
         }
-        return new SegmentIndexWriter(info, packer, index.marks(), lsns.length > 0, omittedBytes);
+        return new SegmentIndexWriter(info, packer, index.marks(), false, omittedBytes);
     }
 
-    long writePacked(RowFileWriter.Target target) throws IOException {
+    long write(RowFileWriter.Target target, boolean packed) throws IOException {
+        return packed ? writePacked(target) : writeFixed(target);
+    }
+
+    private long writePacked(RowFileWriter.Target target) throws IOException {
         List<byte[]> pages = packer.finish();
         Map<Integer, Long> tags = IndexFormat.tags(info);
         tags.put(IndexFormat.TAG_PARTITIONS, (long) packer.partitions());
@@ -107,7 +105,7 @@ public record SegmentIndexWriter(
     }
 
     /** Unpacks the pages into fixed-size rows, the format below {@code metadata.version} 10. */
-    long writeFixed(RowFileWriter.Target target) throws IOException {
+    private long writeFixed(RowFileWriter.Target target) throws IOException {
         Section directory = Section.of(IndexFormat.DIRECTORY, IndexFormat.DIRECTORY_BYTES, packer.partitions());
         List<Section> fences = fences(directory);
         List<Section> sections = new ArrayList<>(fences);

@@ -114,7 +114,7 @@ public final class IndexRepair {
         void read(Segment segment, int logTag, SegmentIndexBuilder.PreviousSegment previous) throws IOException {
             SegmentFile file = segment.file();
             boolean packed = SortedFile.isPacked(file.store(), file.path(), logTag);
-            builder = SortedIndexBuilder.of(segment.ordinal(), previous, packed);
+            builder = new SortedIndexBuilder(segment.ordinal(), previous, packed);
             SortedFile.forEach(file.store(), file.path(), logTag, this);
         }
 
@@ -218,6 +218,6 @@ public final class IndexRepair {
         ByteBuffer buffer = scanner.buffer();
         int size = BatchHeader.sizeInBytes(buffer, scanner.payload());
         BatchRow batch = BatchRow.of(buffer, scanner.payload(), scanner.payloadPosition(), size, -1);
-        builder.addWithoutLsn(EntryHeader.key(buffer, scanner.header()), batch);
+        builder.add(EntryHeader.key(buffer, scanner.header()), batch);
     }
 }

@@ -68,7 +68,7 @@ public final class SortedWriter implements AutoCloseable {
         this.logTag = logTag;
         this.step = step;
         this.out = new SortedOutput(temporary);
-        this.index = SortedIndexBuilder.of(ordinal, partition -> previousSegment, packed);
+        this.index = new SortedIndexBuilder(ordinal, partition -> previousSegment, packed);
         this.packed = packed;
         step.done();
         out.zeros(SortedFormat.HEADER_BYTES);

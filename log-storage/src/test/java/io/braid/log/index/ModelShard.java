@@ -153,7 +153,7 @@ final class ModelShard implements AutoCloseable, SegmentIndexes {
         int first = left.info().firstSegment();
         int last = right.info().lastSegment();
         SortedIndexBuilder builder =
-                SortedIndexBuilder.of(first, SegmentIndexBuilder.searching(this, 0, first), files % 4 != 0);
+                new SortedIndexBuilder(first, SegmentIndexBuilder.searching(this, 0, first), files % 4 != 0);
         long at = 1 << 20;
         for (int partition = 0; partition < PARTITIONS; partition++) { // in key order
             for (int i = 0; i < batches.size(); i++) {

@@ -124,8 +124,8 @@ class PackedIndexTest {
         for (int seed = 0; seed < 30; seed++) {
             Random random = new Random(seed);
             int[] previous = {-1};
-            SortedIndexBuilder fixed = SortedIndexBuilder.of(9, owner -> previous[0], false);
-            SortedIndexBuilder packed = SortedIndexBuilder.of(9, owner -> previous[0], true);
+            SortedIndexBuilder fixed = new SortedIndexBuilder(9, owner -> previous[0], false);
+            SortedIndexBuilder packed = new SortedIndexBuilder(9, owner -> previous[0], true);
             int bits = 1 + random.nextInt(64);
             NavigableSet<PartitionKey> keys = keys(random, seed);
             for (PartitionKey key : keys) {

@@ -138,7 +138,7 @@ class SegmentIndexTest {
                 opened.get(first).find(new PartitionKey(1, 1, 0)).orElseThrow().previousSegment();
         SegmentIndexBuilder builder = new SegmentIndexBuilder(first, owner -> previous);
         for (int segment = first; segment < first + run; segment++) {
-            builder.addWithoutLsn(
+            builder.add(
                     new PartitionKey(1, 1, 0),
                     new BatchRow(
                             segment * 10L,
@@ -308,13 +308,13 @@ class SegmentIndexTest {
             SegmentIndexBuilder builder = new SegmentIndexBuilder(5, SegmentIndexBuilder.searching(older, 0, 5));
             long msb = 0x0102030405060708L;
             long lsb = 0x1112131415161718L;
-            builder.addWithoutLsn(
+            builder.add(
                     new PartitionKey(msb, lsb, 1),
                     new BatchRow(10, 4, 128, 300, 1, 1_700_000_000_100L, 1_700_000_000_100L, -1));
-            builder.addWithoutLsn(
+            builder.add(
                     new PartitionKey(msb, lsb, 0),
                     new BatchRow(0, 0, 500, 100, 1, 1_700_000_000_200L, 1_700_000_000_200L, -1));
-            builder.addWithoutLsn(
+            builder.add(
                     new PartitionKey(msb, lsb, 1),
                     new BatchRow(15, 0, 700, 90, 2, 1_700_000_000_050L, 1_700_000_000_050L, -1));
             builder.write(file, new SegmentInfo(5, 5, 50, 53, 790, 1_700_000_001_000L), older);

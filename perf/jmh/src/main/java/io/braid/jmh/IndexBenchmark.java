@@ -49,7 +49,7 @@ public class IndexBenchmark {
         for (int offset = 0; offset < BATCHES; offset++) {
             for (int row = 0; row < PARTITIONS; row++) {
                 index.add(partitions, row, offset, 0, position, 1000, 0, offset);
-                builder.addWithoutLsn(
+                builder.add(
                         new PartitionKey(1, 2, row), new BatchRow(offset, 0, position, 1000, 0, offset, offset, -1));
                 position += 1000;
             }
