@@ -106,7 +106,7 @@ final class PartitionLoader<R, Q extends CoordinatorRequest> {
 
     // ---- calls from the reader thread
 
-    /** Queues records to be applied in order, after which {@code applied} runs. Returns false if they cannot be queued. */
+    /** Queues records to be applied in order, after which {@code applied} runs. Returns false if that fails. */
     boolean apply(List<R> records, Runnable applied) {
         return !cancelled
                 && log.run(nowMs -> {

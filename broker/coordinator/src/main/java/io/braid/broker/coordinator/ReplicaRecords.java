@@ -9,7 +9,8 @@ public record ReplicaRecords(long logStartOffset, long highWatermark, long logEn
     @FunctionalInterface
     public interface Reader {
         /**
-         * Reads the batch that contains {@code offset}, and further batches up to {@code maxBytes} and {@code endOffset}. Blocks.
+         * Reads the batch that contains {@code offset}, and further batches up to {@code maxBytes} and
+         * {@code endOffset}. Blocks.
          *
          * @throws IOException also if the log has changed too much since this object was created
          */

@@ -116,11 +116,6 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         return context.decision().responses();
     }
 
-    /** Emits the minimal sequence of records that rebuilds this state, except for the stored offsets. */
-    public void snapshot(Consumer<GroupRecord> records) {
-        state.snapshot(records);
-    }
-
     @Override
     public Decision<GroupRecord, GroupRequest> decide(GroupRequest request, ClusterImage image, long nowMs) {
         DecisionContext context = newContext(image, nowMs);

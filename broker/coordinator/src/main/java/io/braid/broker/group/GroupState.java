@@ -382,7 +382,7 @@ public final class GroupState implements CoordinatorState<GroupRecord> {
     }
 
     /** Emits the minimal sequence of records that rebuilds this state, except for the stored offsets. */
-    void snapshot(Consumer<GroupRecord> records) {
+    public void snapshot(Consumer<GroupRecord> records) {
         keys().forEach(groupId -> snapshot(groupId, records));
     }
 

@@ -38,7 +38,7 @@ public final class OffsetReplay {
     /** Applies a record of the log. A tombstone has a null value. */
     public void replay(byte[] key, byte[] value) {
         // Coordinators rewrite the legacy layout at a metadata.version far below that of restore points.
-        GroupRecord record = RecordCodec.isOutdated(key) ? null : KafkaLayout.readIfOffset(key, value);
+        GroupRecord record = LegacyLayout.matches(key) ? null : KafkaLayout.readIfOffset(key, value);
         if (record instanceof OffsetCommitted offset && topics.test(offset.topicId())) {
             put(offset);
         } else if (record instanceof OffsetRemoved removed) {

@@ -31,18 +31,13 @@ final class RecordCodec implements RecordFormat<GroupRecord> {
         return image.get().metadataVersion() >= MetadataVersion.KAFKA_GROUP_RECORDS;
     }
 
-    /** Returns whether the key uses an older layout than a fully upgraded cluster would write. */
-    static boolean isOutdated(byte[] key) {
+    @Override
+    public boolean wasOutdated(byte[] key) {
         return LegacyLayout.matches(key);
     }
 
     @Override
-    public boolean wasOutdated(byte[] key) {
-        return isOutdated(key);
-    }
-
-    @Override
     public GroupRecord read(byte[] key, byte[] value) {
-        return (isOutdated(key) ? first : kafka).read(key, value);
+        return (LegacyLayout.matches(key) ? first : kafka).read(key, value);
     }
 }

@@ -169,13 +169,13 @@ class CoordinatorPartitionTest {
         log.turn();
         commitTo(old, "g", 1);
         log.turn();
-        assertThat(log.keys()).isNotEmpty().allMatch(RecordCodec::isOutdated);
+        assertThat(log.keys()).isNotEmpty().allMatch(LegacyLayout::matches);
 
         var unused = upgraded.controller.apply(new Command.RaiseMetadataVersion(MetadataVersion.KAFKA_GROUP_RECORDS));
         commitTo(old, "g", 2);
         old.upgradeLayout();
         log.turn();
-        assertThat(log.keys()).hasSizeGreaterThan(1).noneMatch(RecordCodec::isOutdated);
+        assertThat(log.keys()).hasSizeGreaterThan(1).noneMatch(LegacyLayout::matches);
         old.close();
         log.turn();
         CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> next = shard(upgraded);
@@ -201,7 +201,7 @@ class CoordinatorPartitionTest {
         var unused = upgraded.controller.apply(new Command.RaiseMetadataVersion(MetadataVersion.KAFKA_GROUP_RECORDS));
         shard(upgraded).start();
         log.turn();
-        assertThat(log.keys()).isNotEmpty().noneMatch(RecordCodec::isOutdated);
+        assertThat(log.keys()).isNotEmpty().noneMatch(LegacyLayout::matches);
     }
 
     @Test

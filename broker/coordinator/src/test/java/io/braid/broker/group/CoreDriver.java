@@ -148,7 +148,7 @@ final class CoreDriver {
     /** Returns a snapshot of the core's state. */
     static List<GroupRecord> stateOf(GroupCore core) {
         List<GroupRecord> records = new ArrayList<>();
-        core.snapshot(records::add);
+        core.state().snapshot(records::add);
         return records;
     }
 

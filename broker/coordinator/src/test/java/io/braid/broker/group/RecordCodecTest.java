@@ -177,7 +177,7 @@ class RecordCodecTest {
         for (RecordType<?> type : RecordTypes.sharedAnd(RecordTypes.REGEX)) {
             byte[] key = codec.layout().key(new ConsumerGroupRecord<>(GroupType.CONSUMER, "g", type, "", null));
             assertThat(ByteBuffer.wrap(key).getShort()).isGreaterThanOrEqualTo((short) 256);
-            assertThat(RecordCodec.isOutdated(key)).isFalse();
+            assertThat(LegacyLayout.matches(key)).isFalse();
         }
     }
 
@@ -196,8 +196,8 @@ class RecordCodecTest {
         upgrade();
         for (int i = 0; i < removals.size(); i++) {
             byte[] after = codec.layout().key(removals.get(i));
-            assertThat(RecordCodec.isOutdated(before.get(i))).isTrue();
-            assertThat(RecordCodec.isOutdated(after)).isFalse();
+            assertThat(LegacyLayout.matches(before.get(i))).isTrue();
+            assertThat(LegacyLayout.matches(after)).isFalse();
             assertThat(codec.read(before.get(i), null)).isEqualTo(removals.get(i));
             assertThat(codec.read(after, null).groupId()).isEqualTo(group);
         }

@@ -391,8 +391,8 @@ public abstract class AssignedGroup implements ConsumerGroup {
     }
 
     /**
-     * Creates the record of a member's assignment, with the epochs since which it has owned its partitions. Share groups
-     * commit no offsets, and need no such history.
+     * Creates the record of a member's assignment, with the epochs since which it has owned its partitions. Share
+     * groups commit no offsets, and need no such history.
      */
     ConsumerGroupRecord<Reconciled> assignmentRecord(Member member) {
         Reconciled value = new Reconciled(

@@ -22,31 +22,23 @@ import org.apache.kafka.common.Uuid;
  * Computes the target assignment for one group epoch from a snapshot of the group. Runs on any thread.
  *
  * @param group only for the identity check; never read on another thread
+ * @param members the members at the time of the snapshot
  */
 public record AssignmentRun(
         AssignedGroup group,
         String groupId,
         int epoch,
-        List<Assignee> members,
+        List<Member> members,
         long cost,
         Supplier<Map<String, PartitionSet>> assignor)
         implements Computation<GroupRequest> {
-    /** A member at the time of the snapshot. */
-    record Assignee(String memberId, String instanceId) {}
 
     /**
      * @param cost the estimated number of steps that the assignor takes
      * @param assignor returns the target of every member, by member id
      */
     public AssignmentRun(AssignedGroup group, long cost, Supplier<Map<String, PartitionSet>> assignor) {
-        this(group, group.groupId(), group.epoch(), assigneesOf(group), cost, assignor);
-    }
-
-    private static List<Assignee> assigneesOf(AssignedGroup group) {
-        return group.members().stream()
-                .map(member ->
-                        new Assignee(member.memberId(), member.subscription().instanceId()))
-                .toList();
+        this(group, group.groupId(), group.epoch(), List.copyOf(group.members()), cost, assignor);
     }
 
     static AssignmentRun of(ServerAssignedGroup group, ClusterImage image) {

@@ -13,10 +13,7 @@ final class OwnedPartitions {
 
     static OwnedPartitions of(Collection<Member> members) {
         OwnedPartitions assignments = new OwnedPartitions();
-        members.forEach(m -> {
-            assignments.add(m.assigned());
-            assignments.add(m.pendingRevocation());
-        });
+        members.forEach(member -> assignments.replace(null, member));
         return assignments;
     }
 

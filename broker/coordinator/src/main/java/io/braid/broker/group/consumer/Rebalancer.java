@@ -48,7 +48,7 @@ public class Rebalancer {
         }
     }
 
-    /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment (KIP-345). */
+    /** Replaces a static member with its restarted instance, which owns nothing yet and inherits the assignment. */
     Member replace(Member before, String memberId) {
         PartitionSet target = group.target(before.memberId());
         removeMemberRecords(before);
@@ -97,7 +97,7 @@ public class Rebalancer {
         onNewImage();
     }
 
-    /** Like {@link #refresh()}, but also bumps the group epoch if a member has {@code changed}. It is bumped only once. */
+    /** Like {@link #refresh()}, but also bumps the group epoch if a member has {@code changed}, at most once. */
     public void refresh(boolean changed) {
         int epoch = group.epoch();
         refresh();
@@ -174,10 +174,10 @@ public class Rebalancer {
             group.transientState().assignedMs = context.nowMs() + RETRY_ASSIGNMENT_MS;
             return;
         }
-        for (AssignmentRun.Assignee candidate : run.members()) {
+        for (Member candidate : run.members()) {
             Member member = group.member(candidate.memberId());
-            if (member == null && !candidate.instanceId().isEmpty()) {
-                member = group.memberOfInstance(candidate.instanceId());
+            if (member == null && candidate.isStatic()) {
+                member = group.memberOfInstance(candidate.subscription().instanceId());
             }
             PartitionSet target = targets.get(candidate.memberId());
             if (!target.isEmpty()) {

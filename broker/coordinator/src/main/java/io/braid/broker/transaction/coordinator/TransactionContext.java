@@ -1,6 +1,5 @@
 package io.braid.broker.transaction.coordinator;
 
-import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.DecisionBuilder;
 import io.braid.broker.coordinator.Reply;
 import io.braid.image.ClusterImage;
@@ -44,9 +43,7 @@ final class TransactionContext extends DecisionBuilder<TransactionRecord, Transa
      * @param user the principal, or "" if it is unknown
      */
     boolean admits(String transactionalId, String user, TransactionState next) {
-        TransactionStates states = core.state();
-        Growth growth = states.get(transactionalId).isPresent() ? Growth.EXISTING : Growth.NEW;
-        return states.memory().admits(transactionalId, user, states.growth(transactionalId, next), growth, nowMs());
+        return core.state().admits(transactionalId, user, next, nowMs());
     }
 
     /** Applies the state and queues it for the log. */

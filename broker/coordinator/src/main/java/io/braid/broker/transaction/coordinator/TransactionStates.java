@@ -1,5 +1,6 @@
 package io.braid.broker.transaction.coordinator;
 
+import io.braid.broker.coordinator.CoordinatorMemory.Growth;
 import io.braid.broker.coordinator.CoordinatorState;
 import io.braid.broker.coordinator.Footprint;
 import io.braid.broker.coordinator.MemoryAccount;
@@ -28,10 +29,6 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
         this.memory = memory;
     }
 
-    MemoryAccount memory() {
-        return memory;
-    }
-
     void apply(TransactionRecord record) {
         String id = record.transactionalId();
         TransactionState now = record.state().orElse(null);
@@ -43,8 +40,14 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
         }
     }
 
+    /** See {@link TransactionContext#admits}. */
+    boolean admits(String transactionalId, String user, TransactionState next, long nowMs) {
+        Growth growth = byId.containsKey(transactionalId) ? Growth.EXISTING : Growth.NEW;
+        return memory.admits(transactionalId, user, growth(transactionalId, next), growth, nowMs);
+    }
+
     /** Returns the memory that the id's next state would add. A null state represents the id's removal. */
-    long growth(String transactionalId, TransactionState next) {
+    private long growth(String transactionalId, TransactionState next) {
         TransactionState known = byId.get(transactionalId);
         long idBytes = known == null || next == null ? ID_BYTES + 3 * Footprint.of(transactionalId) : 0;
         return (next == null ? 0 : idBytes + bytes(next)) - (known == null ? 0 : idBytes + bytes(known));

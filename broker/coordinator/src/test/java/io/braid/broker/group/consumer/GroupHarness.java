@@ -200,7 +200,7 @@ public final class GroupHarness {
 
     public List<GroupRecord> snapshot() {
         List<GroupRecord> records = new ArrayList<>();
-        core.snapshot(records::add);
+        core.state().snapshot(records::add);
         return records;
     }
 
