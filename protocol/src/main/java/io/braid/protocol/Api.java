@@ -10,38 +10,30 @@ import org.apache.kafka.common.protocol.ApiMessage;
  *
  * <p>Kafka's keys get their header versions from the generated classes. Braid's own keys, called vendor keys, always
  * use the flexible headers (request header 2, response header 1).
+ *
+ * @param name the name for logs and metrics, such as {@code PRODUCE}
+ * @param type null for a vendor key
+ * @param respondsOutOfOrder whether a response is sent as soon as it is ready, possibly before responses to earlier
+ *     requests. Such requests do not count toward a connection's in-flight limit, so their handler must bound them.
  */
-public final class Api {
-    private final short key;
-    private final String name;
-    private final short minVersion;
-    private final short maxVersion;
-    private final ApiMessageType type; // null for a vendor key
-    private final Supplier<ApiMessage> request;
-    private final Supplier<ApiMessage> response;
-    private final boolean respondsOutOfOrder;
-
-    private Api(
-            short key,
-            String name,
-            short minVersion,
-            short maxVersion,
-            ApiMessageType type,
-            Supplier<ApiMessage> request,
-            Supplier<ApiMessage> response,
-            boolean respondsOutOfOrder) {
+public record Api(
+        short key,
+        String name,
+        short minVersion,
+        short maxVersion,
+        ApiMessageType type,
+        Supplier<ApiMessage> request,
+        Supplier<ApiMessage> response,
+        boolean respondsOutOfOrder) {
+    public Api {
         if (minVersion < 0 || maxVersion < minVersion) {
             throw new IllegalArgumentException(
                     "versions of " + name + " must be 0 <= min <= max: " + minVersion + ".." + maxVersion);
         }
-        this.key = key;
-        this.name = name;
-        this.minVersion = minVersion;
-        this.maxVersion = maxVersion;
-        this.type = type;
-        this.request = request;
-        this.response = response;
-        this.respondsOutOfOrder = respondsOutOfOrder;
+        if (type == null && key < ApiCatalog.FIRST_VENDOR_KEY) {
+            throw new IllegalArgumentException(
+                    "vendor key " + key + " of " + name + " must be at least " + ApiCatalog.FIRST_VENDOR_KEY);
+        }
     }
 
     static Api kafka(ApiKeys key, short minVersion, short maxVersion) {
@@ -49,48 +41,8 @@ public final class Api {
         return new Api(key.id, key.name(), minVersion, maxVersion, type, type::newRequest, type::newResponse, false);
     }
 
-    static Api vendor(
-            short key,
-            short minVersion,
-            short maxVersion,
-            Supplier<ApiMessage> request,
-            Supplier<ApiMessage> response,
-            String name,
-            boolean unordered) {
-        if (key < ApiCatalog.FIRST_VENDOR_KEY) {
-            throw new IllegalArgumentException(
-                    "vendor key " + key + " of " + name + " must be at least " + ApiCatalog.FIRST_VENDOR_KEY);
-        }
-        return new Api(key, name, minVersion, maxVersion, null, request, response, unordered);
-    }
-
-    public short key() {
-        return key;
-    }
-
-    /** Returns the name for logs and metrics, such as {@code PRODUCE}. */
-    public String name() {
-        return name;
-    }
-
-    public short minVersion() {
-        return minVersion;
-    }
-
-    public short maxVersion() {
-        return maxVersion;
-    }
-
     public boolean supports(short version) {
         return version >= minVersion && version <= maxVersion;
-    }
-
-    /**
-     * Returns whether a response is sent as soon as it is ready, possibly before responses to earlier requests. Such
-     * requests do not count toward a connection's in-flight limit, so their handler must bound them.
-     */
-    public boolean respondsOutOfOrder() {
-        return respondsOutOfOrder;
     }
 
     /** Creates an empty request to decode into. */

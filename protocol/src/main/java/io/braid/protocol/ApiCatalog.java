@@ -109,43 +109,22 @@ public final class ApiCatalog {
             return add(Api.kafka(key, min, max));
         }
 
-        /** Adds a Braid request type; see {@link #FIRST_VENDOR_KEY}. */
-        public Builder vendor(
-                short key,
-                short min,
-                short max,
-                Supplier<ApiMessage> request,
-                Supplier<ApiMessage> response,
-                String name) {
-            return add(Api.vendor(key, min, max, request, response, name, false));
-        }
-
-        /** Adds a Braid request type that has only version 0. */
+        /** Adds a Braid request type that has only version 0; see {@link #FIRST_VENDOR_KEY}. */
         public Builder vendor(short key, String name, Supplier<ApiMessage> request, Supplier<ApiMessage> response) {
-            return vendor(key, (short) 0, (short) 0, request, response, name);
+            return add(new Api(key, name, (short) 0, (short) 0, null, request, response, false));
         }
 
-        /** Adds a Braid request type whose responses may be sent out of order; see {@link Api#respondsOutOfOrder}. */
-        public Builder vendorInAnyOrder(
-                short key,
-                short min,
-                short max,
-                Supplier<ApiMessage> request,
-                Supplier<ApiMessage> response,
-                String name) {
-            return add(Api.vendor(key, min, max, request, response, name, true));
-        }
-
+        /** Like {@link #vendor}, but responses may be sent out of order; see {@link Api#respondsOutOfOrder}. */
         public Builder vendorInAnyOrder(
                 short key, String name, Supplier<ApiMessage> request, Supplier<ApiMessage> response) {
-            return vendorInAnyOrder(key, (short) 0, (short) 0, request, response, name);
+            return add(new Api(key, name, (short) 0, (short) 0, null, request, response, true));
         }
 
         public ApiCatalog build() {
             return new ApiCatalog(new TreeMap<>(apis));
         }
 
-        /** Adds a request type of another catalog. */
+        /** Adds a request type, for example of another catalog. */
         public Builder add(Api api) {
             if (apis.putIfAbsent(api.key(), api) != null) {
                 throw new IllegalArgumentException("key " + api.key() + " was added twice");

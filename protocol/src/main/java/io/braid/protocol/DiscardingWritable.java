@@ -1,12 +1,18 @@
 package io.braid.protocol;
 
 import io.braid.protocol.records.FetchedRecords;
+import java.io.DataOutputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.protocol.Writable;
+import org.apache.kafka.common.protocol.DataOutputStreamWritable;
 import org.apache.kafka.common.record.internal.BaseRecords;
 
 /** Writes nothing and releases the records that a message holds. Stateless. */
-final class DiscardingWritable implements Writable {
+final class DiscardingWritable extends DataOutputStreamWritable {
+    DiscardingWritable() {
+        super(new DataOutputStream(OutputStream.nullOutputStream()));
+    }
+
     @Override
     public void writeRecords(BaseRecords records) {
         if (records instanceof FetchedRecords fetched) {
@@ -14,33 +20,7 @@ final class DiscardingWritable implements Writable {
         }
     }
 
-    @Override
-    public void writeByte(byte value) {}
-
-    @Override
-    public void writeShort(short value) {}
-
-    @Override
-    public void writeInt(int value) {}
-
-    @Override
-    public void writeLong(long value) {}
-
-    @Override
-    public void writeDouble(double value) {}
-
-    @Override
-    public void writeByteArray(byte[] value) {}
-
-    @Override
-    public void writeUnsignedVarint(int value) {}
-
+    /** Avoids the copy that the stream would make of a direct buffer. */
     @Override
     public void writeByteBuffer(ByteBuffer value) {}
-
-    @Override
-    public void writeVarint(int value) {}
-
-    @Override
-    public void writeVarlong(long value) {}
 }

@@ -5,10 +5,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.MessageSizeAccumulator;
-import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.record.internal.BaseRecords;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Writes a message as a list of pieces: buffers and file ranges that are sent in order. All fields go into one buffer,
@@ -16,7 +15,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  *
  * <p>Small records are copied into the buffer, because a separate piece costs more than the copy. Owned by one thread.
  */
-final class FrameWritable implements Writable {
+final class FrameWritable extends ByteBufferAccessor {
     /** Records and zero-copy bytes up to this size are copied. */
     static final int MAX_COPIED_BYTES = 2048;
 
@@ -35,8 +34,9 @@ final class FrameWritable implements Writable {
      *     caller
      */
     FrameWritable(ByteBuf head, List<Object> pieces) {
+        super(head.internalNioBuffer(0, head.capacity()));
         this.head = head;
-        this.out = head.internalNioBuffer(0, head.capacity());
+        this.out = buffer();
         this.origin = out.position();
         this.pieces = pieces;
         this.cutFrom = origin;
@@ -87,7 +87,7 @@ final class FrameWritable implements Writable {
                 writePart(parts.get(i), copy);
             }
         } else {
-            Writable.super.writeRecords(records);
+            super.writeRecords(records);
         }
     }
 
@@ -127,50 +127,5 @@ final class FrameWritable implements Writable {
         } else {
             detach(Unpooled.wrappedBuffer(buffer), size);
         }
-    }
-
-    @Override
-    public void writeByte(byte value) {
-        out.put(value);
-    }
-
-    @Override
-    public void writeShort(short value) {
-        out.putShort(value);
-    }
-
-    @Override
-    public void writeInt(int value) {
-        out.putInt(value);
-    }
-
-    @Override
-    public void writeLong(long value) {
-        out.putLong(value);
-    }
-
-    @Override
-    public void writeDouble(double value) {
-        out.putDouble(value);
-    }
-
-    @Override
-    public void writeByteArray(byte[] value) {
-        out.put(value);
-    }
-
-    @Override
-    public void writeUnsignedVarint(int value) {
-        ByteUtils.writeUnsignedVarint(value, out);
-    }
-
-    @Override
-    public void writeVarint(int value) {
-        ByteUtils.writeVarint(value, out);
-    }
-
-    @Override
-    public void writeVarlong(long value) {
-        ByteUtils.writeVarlong(value, out);
     }
 }

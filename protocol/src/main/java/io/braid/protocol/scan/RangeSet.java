@@ -24,11 +24,6 @@ public final class RangeSet {
         return from < to ? new RangeSet(new int[] {from, to}) : EMPTY;
     }
 
-    /** Returns a set of bounds in the format of {@link Ranges}. */
-    public static RangeSet ofBounds(int[] bounds) {
-        return new RangeSet(bounds.clone());
-    }
-
     /** Returns a set of partitions, which may be unordered and repeated. */
     public static RangeSet of(IntStream partitions) {
         int[] sorted = partitions.sorted().toArray();

@@ -74,19 +74,24 @@ public final class HashTrie<K, E> {
      * Returns the first element with this hash that passes the test, or null. Supports a looser notion of key equality.
      */
     public E find(int hash, Predicate<E> test) {
-        Object at = root;
-        for (int shift = 0; at instanceof Node node && shift < LIST_SHIFT; shift += BITS) {
+        return find(root, 0, hash, test);
+    }
+
+    @SuppressWarnings("unchecked")
+    private E find(Object from, int fromShift, int hash, Predicate<E> test) {
+        Object at = from;
+        for (int shift = fromShift; at instanceof Node node && shift < LIST_SHIFT; shift += BITS) {
             at = slot(node, bit(hash, shift));
         }
-        Object[] candidates = at instanceof Node list ? list.slots : new Object[] {at};
-        for (Object candidate : candidates) {
-            @SuppressWarnings("unchecked")
-            E element = (E) candidate;
-            if (element != null && test.test(element)) {
-                return element;
+        if (at instanceof Node list) {
+            for (Object candidate : list.slots) {
+                if (test.test((E) candidate)) {
+                    return (E) candidate;
+                }
             }
+            return null;
         }
-        return null;
+        return at != null && test.test((E) at) ? (E) at : null;
     }
 
     /** Visits every element in hash order. */
@@ -194,24 +199,8 @@ public final class HashTrie<K, E> {
         return at != null && keys.matches((E) at, key) ? (E) at : null;
     }
 
-    @SuppressWarnings("unchecked")
     private E findSame(Object from, int fromShift, E element) {
-        int hash = keys.hashOf(element);
-        Object at = from;
-        int shift = fromShift;
-        while (at instanceof Node node) {
-            if (shift >= LIST_SHIFT) {
-                for (Object each : node.slots) {
-                    if (keys.sameKey((E) each, element)) {
-                        return (E) each;
-                    }
-                }
-                return null;
-            }
-            at = slot(node, bit(hash, shift));
-            shift += BITS;
-        }
-        return at != null && keys.sameKey((E) at, element) ? (E) at : null;
+        return find(from, fromShift, keys.hashOf(element), other -> keys.sameKey(other, element));
     }
 
     private static int bit(int hash, int shift) {

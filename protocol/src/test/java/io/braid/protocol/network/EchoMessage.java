@@ -1,5 +1,6 @@
 package io.braid.protocol.network;
 
+import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -18,8 +19,9 @@ final class EchoMessage implements ApiMessage {
     static final short UNORDERED_KEY = 10_778;
 
     static final ApiCatalog CATALOG = ApiCatalog.builder()
-            .vendor(KEY, (short) 0, (short) 2, EchoMessage::new, EchoMessage::new, "ECHO")
-            .vendorInAnyOrder(UNORDERED_KEY, (short) 0, (short) 2, EchoMessage::new, EchoMessage::new, "LOOSE_ECHO")
+            .add(new Api(KEY, "ECHO", (short) 0, (short) 2, null, EchoMessage::new, EchoMessage::new, false))
+            .add(new Api(
+                    UNORDERED_KEY, "LOOSE_ECHO", (short) 0, (short) 2, null, EchoMessage::new, EchoMessage::new, true))
             .build();
 
     ByteBuffer payload = ByteBuffer.allocate(0);

@@ -13,31 +13,20 @@ import org.apache.kafka.common.protocol.Errors;
  * and the client retries. Stateless.
  *
  * @param <R> the response type
+ * @param error returns the top-level error code of a response
+ * @param join merges successful responses
+ * @param tag adds a broker's id to its response
  */
-final class BroadcastRouting<R extends ApiMessage> implements Routing {
-    private final Function<R, Short> error;
-    private final Function<List<R>, R> join;
-    private final CoordinatorRouting.Failure failure;
-    private final BiConsumer<Integer, R> tag;
+record BroadcastRouting<R extends ApiMessage>(
+        Function<R, Short> error,
+        Function<List<R>, R> join,
+        CoordinatorRouting.Failure failure,
+        BiConsumer<Integer, R> tag)
+        implements Routing {
 
-    /**
-     * @param error returns the top-level error code of a response
-     * @param join merges successful responses
-     */
+    /** Creates a routing that leaves the responses untagged. */
     BroadcastRouting(Function<R, Short> error, Function<List<R>, R> join, CoordinatorRouting.Failure failure) {
         this(error, join, failure, (broker, response) -> {});
-    }
-
-    /** @param tag adds a broker's id to its response */
-    BroadcastRouting(
-            Function<R, Short> error,
-            Function<List<R>, R> join,
-            CoordinatorRouting.Failure failure,
-            BiConsumer<Integer, R> tag) {
-        this.tag = tag;
-        this.error = error;
-        this.join = join;
-        this.failure = failure;
     }
 
     @Override

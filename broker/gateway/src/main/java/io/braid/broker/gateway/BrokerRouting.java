@@ -5,19 +5,14 @@ import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Forwards a request about one broker to that broker, unchanged. Stateless. */
-final class BrokerRouting implements Routing {
-    private final ToIntBiFunction<ClusterMap, ApiMessage> broker;
-    private final CoordinatorRouting.Failure failure;
-
-    /**
-     * @param broker returns the target broker; if it is not alive, this broker handles the request and reports the
-     *     error
-     */
-    BrokerRouting(ToIntBiFunction<ClusterMap, ApiMessage> broker, CoordinatorRouting.Failure failure) {
-        this.broker = broker;
-        this.failure = failure;
-    }
+/**
+ * Forwards a request about one broker to that broker, unchanged. Stateless.
+ *
+ * @param broker returns the target broker; if it is not alive, this broker handles the request and reports the
+ * error
+ */
+record BrokerRouting(ToIntBiFunction<ClusterMap, ApiMessage> broker, CoordinatorRouting.Failure failure)
+        implements Routing {
 
     @Override
     public Map<Integer, ApiMessage> split(ClusterMap map, short version, ApiMessage request) {

@@ -16,33 +16,18 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param <Q> the request type
  * @param <R> the response type
+ * @param key returns the group id or transactional id, or null or "" if any broker can serve the request
+ * @param error returns the error code of a response in which the entire request failed
+ * @param ordered whether requests must be kept in order, because a delayed one could undo a later one; false if
+ * the coordinator detects delayed requests by the member's generation
  */
-final class CoordinatorRouting<Q extends ApiMessage, R extends ApiMessage> implements Routing {
+record CoordinatorRouting<Q extends ApiMessage, R extends ApiMessage>(
+        RouteKind kind, Function<Q, String> key, Function<R, Short> error, Failure failure, boolean ordered)
+        implements Routing {
     /** Builds the response that fails an entire request. */
     @FunctionalInterface
     interface Failure {
         ApiMessage of(short version, ApiMessage request, Errors error);
-    }
-
-    private final RouteKind kind;
-    private final Function<Q, String> key;
-    private final Function<R, Short> error;
-    private final Failure failure;
-    private final boolean ordered;
-
-    /**
-     * @param key returns the group id or transactional id, or null or "" if any broker can serve the request
-     * @param error returns the error code of a response in which the entire request failed
-     * @param ordered whether requests must be kept in order, because a delayed one could undo a later one; false if
-     *     the coordinator detects delayed requests by the member's generation
-     */
-    CoordinatorRouting(
-            RouteKind kind, Function<Q, String> key, Function<R, Short> error, Failure failure, boolean ordered) {
-        this.kind = kind;
-        this.key = key;
-        this.error = error;
-        this.failure = failure;
-        this.ordered = ordered;
     }
 
     /** Returns the routed item, or empty if any broker can serve the request. */

@@ -21,10 +21,10 @@ import org.apache.kafka.common.requests.ApiError;
  * Sends ShareAcknowledge requests for one client request. Acknowledgements are sessionless, so they depend on neither the
  * state of a leader's session nor its parked fetch. They are never retried, because a new leader has no locks.
  */
-record ForwardedAcknowledgements(ShareLeaders leaders, ShareRequest request) {
+record ForwardedAcknowledgements(GatewayClient client, ShareRequest request) {
     /** Returns the client's acknowledgements by leader. */
     Map<Integer, Map<QueueId, List<AcknowledgementBatch>>> split() {
-        ClusterMap map = leaders.map();
+        ClusterMap map = client.map();
         Map<Integer, Map<QueueId, List<AcknowledgementBatch>>> byBroker = new TreeMap<>();
         request.acknowledgements().forEach((id, batches) -> byBroker.computeIfAbsent(
                         SplitShareSession.leaderOf(id, map), any -> new LinkedHashMap<>())
@@ -49,11 +49,11 @@ record ForwardedAcknowledgements(ShareLeaders leaders, ShareRequest request) {
                                     .setTopicId(topicId)
                                     .setPartitions(partitions));
                 });
-        leaders.sendTo(broker, request.context(), part, () -> true, served);
+        client.sendTo(broker, request.context(), part, () -> true, served);
     }
 
     void closeSession(int broker, Consumer<ForwardResult> served) {
-        leaders.sendTo(broker, request.context(), newPart(ShareRequest.FINAL_EPOCH), () -> true, served);
+        client.sendTo(broker, request.context(), newPart(ShareRequest.FINAL_EPOCH), () -> true, served);
     }
 
     /** Copies a leader's results for these partitions to the client's response. */

@@ -38,12 +38,13 @@ final class ForwardedRequest<T> {
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    private final T request;
-    private final Routing routing;
-    private final short version;
+    final T request;
+    final Routing routing;
+    final short version;
+    final long sizeBytes;
+    final long startMs;
+
     private final ApiMessage body;
-    private final long sizeBytes;
-    private final long startMs;
     private final List<ApiMessage> settled = new ArrayList<>(1);
     private final List<InFlightPart> inFlight = new ArrayList<>(1);
     private List<UnsentPart> unsent;
@@ -61,26 +62,6 @@ final class ForwardedRequest<T> {
         this.sizeBytes = sizeBytes;
         this.startMs = nowMs;
         this.unsent = List.of(new UnsentPart(body, Optional.empty()));
-    }
-
-    T request() {
-        return request;
-    }
-
-    Routing routing() {
-        return routing;
-    }
-
-    short version() {
-        return version;
-    }
-
-    long sizeBytes() {
-        return sizeBytes;
-    }
-
-    long startMs() {
-        return startMs;
     }
 
     /**

@@ -46,16 +46,18 @@ public final class Gateway implements RequestHandler, AutoCloseable {
      */
     public record Settings(long holdMs, long maxHeldBytes, SharedBudget sessionHeap, SessionRejections rejections) {}
 
-    private final int brokerId;
-    private final MetadataSource metadata;
-    private final RequestHandler localHandler;
-    private final TopicPrefetch prefetch;
+    // The clients share these parts.
+    final int brokerId;
+    final MetadataSource metadata;
+    final RequestHandler localHandler;
+    final TopicPrefetch prefetch;
+    final Consumer<ConnectionState> endFetchWait;
+    final ShareFetchHandler shares;
+    final Settings settings;
+    final HeldRequests held;
+
     private final RequestHandler router;
-    private final Consumer<ConnectionState> endFetchWait;
-    private final ShareFetchHandler shares;
     private final ConnectOptions options;
-    private final Settings settings;
-    private final HeldRequests held;
     private final Routes routes;
     private final ApiCatalog catalog;
     private final ApiVersionsHandler versions;
@@ -194,41 +196,9 @@ public final class Gateway implements RequestHandler, AutoCloseable {
         });
     }
 
-    int brokerId() {
-        return brokerId;
-    }
-
-    MetadataSource metadata() {
-        return metadata;
-    }
-
-    RequestHandler localHandler() {
-        return localHandler;
-    }
-
-    TopicPrefetch prefetch() {
-        return prefetch;
-    }
-
-    ShareFetchHandler shares() {
-        return shares;
-    }
-
-    Settings settings() {
-        return settings;
-    }
-
-    HeldRequests held() {
-        return held;
-    }
-
     /** Returns the map for this broker's latest image. */
     ClusterMap map() {
         return new ClusterMap(metadata.image(), brokerId);
-    }
-
-    void endFetchWait(ConnectionState client) {
-        endFetchWait.accept(client);
     }
 
     /** Returns whether the other brokers support forwarded requests. */

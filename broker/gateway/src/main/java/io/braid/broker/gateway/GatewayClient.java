@@ -25,7 +25,7 @@ import org.apache.kafka.common.protocol.Errors;
  * One client of a gateway. Dispatches its requests to this broker or forwards them to others. Owned by its connection's
  * event loop.
  */
-final class GatewayClient implements RequestPipeline.Shell<GatewayClient.PendingRequest>, ShareLeaders {
+final class GatewayClient implements RequestPipeline.Shell<GatewayClient.PendingRequest> {
     /** The backoff before retrying a broker whose metadata lags, unless the metadata changes first. */
     static final long RETRY_MS = 50;
 
@@ -48,11 +48,10 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
         this.gateway = gateway;
         this.connection = connection;
         this.links = links;
-        this.pipeline = new RequestPipeline<>(this, gateway.settings().holdMs());
+        this.pipeline = new RequestPipeline<>(this, gateway.settings.holdMs());
         this.backpressure = new QuotaBackpressure(connection);
-        this.fetches = new GatewayFetches(this, gateway.settings(), connection.principal());
-        this.shares =
-                new GatewayShares(this, gateway.shares(), gateway.settings().sessionHeap());
+        this.fetches = new GatewayFetches(this, gateway.settings, connection.principal());
+        this.shares = new GatewayShares(this, gateway.shares, gateway.settings.sessionHeap());
         connection.onClose(() -> {
             pipeline.onClosed();
             fetches.onClosed();
@@ -107,30 +106,28 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     }
 
     /**
-     * Sends part of a client's request to a broker. The callback runs on the event loop, possibly before this method
+     * Sends part of a client's request to a broker, which receives the parts in order. The callback runs on the event loop, possibly before this method
      * returns.
      *
      * @param part must stay valid until the callback runs
      * @param wanted checked once the broker is connected; the part is not sent if it returns false
      */
-    @Override
-    public void sendTo(
+    void sendTo(
             int broker,
             RequestContext original,
             ApiMessage part,
             BooleanSupplier wanted,
             Consumer<ForwardResult> served) {
-        if (broker == gateway.brokerId()) {
-            gateway.localHandler()
-                    .handle(RequestContext.within(
-                            original,
-                            connection,
-                            part.apiKey(),
-                            original.apiVersion(),
-                            original.clientId(),
-                            part,
-                            part == original.body() ? original.sizeBytes() : recordBytes(part),
-                            new LocalReplySink(served)));
+        if (broker == gateway.brokerId) {
+            gateway.localHandler.handle(RequestContext.within(
+                    original,
+                    connection,
+                    part.apiKey(),
+                    original.apiVersion(),
+                    original.clientId(),
+                    part,
+                    part == original.body() ? original.sizeBytes() : recordBytes(part),
+                    new LocalReplySink(served)));
             return;
         }
         if (!gateway.canForward()) {
@@ -169,7 +166,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
 
     /** Continues a request once the topics of its session are in memory. */
     void withTopics(RequestContext request, NamedTopics topics, Runnable step) {
-        gateway.prefetch().run(connection, topics, request.confined(step));
+        gateway.prefetch.run(connection, topics, request.confined(step));
     }
 
     /** Returns the size of a part for quota accounting. */
@@ -188,10 +185,9 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     }
 
     /** Tells a broker to complete this client's waiting fetch with the available data. */
-    @Override
-    public void endFetchWait(int broker) {
-        if (broker == gateway.brokerId()) {
-            gateway.endFetchWait(connection);
+    void endFetchWait(int broker) {
+        if (broker == gateway.brokerId) {
+            gateway.endFetchWait.accept(connection);
         } else {
             links.sendNotice(broker, new ClientNotice(connection.id(), ClientNotice.Type.COMPLETE_FETCH));
         }
@@ -239,7 +235,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     @Override
     public void send(ForwardedRequest<PendingRequest> forwarded, int broker, ApiMessage part) {
         if (forwarded.stage == ForwardedRequest.Stage.RETRYING
-                && forwarded.routing() instanceof ProduceRouting routing
+                && forwarded.routing instanceof ProduceRouting routing
                 && returned.precede((ProduceRequestData) part)) {
             pipeline.onResponse(
                     forwarded,
@@ -248,7 +244,7 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
                     runtime().monotonicMs());
             return;
         }
-        PendingRequest pending = forwarded.request();
+        PendingRequest pending = forwarded.request;
         if (part instanceof ProduceRequestData) {
             backpressure.onSent(pending.context);
         }
@@ -263,10 +259,10 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
 
     private void onServed(
             ForwardedRequest<PendingRequest> forwarded, int broker, ApiMessage part, ForwardResult served) {
-        PendingRequest pending = forwarded.request();
+        PendingRequest pending = forwarded.request;
         boolean closes = served.result() == Result.CLOSED;
         // Another broker closes a producer's connection if it is cut off from the cluster, but this one is not.
-        boolean cutOff = closes && part instanceof ProduceRequestData && broker != gateway.brokerId();
+        boolean cutOff = closes && part instanceof ProduceRequestData && broker != gateway.brokerId;
         if (served.result() == Result.UNSENT) {
             pipeline.onUnsent(forwarded, part, runtime().monotonicMs());
         } else if (served.result() == Result.LOST || cutOff) {
@@ -326,22 +322,21 @@ final class GatewayClient implements RequestPipeline.Shell<GatewayClient.Pending
     }
 
     /** Runs the action on the event loop when the map changes, or after {@code maxMs}. */
-    @Override
-    public void onChange(long maxMs, Runnable action) {
+    void onChange(long maxMs, Runnable action) {
         long seen = gateway.map().image().version();
-        var unused = gateway.metadata()
+        var unused = gateway.metadata
                 .awaitImage(image -> image.version() > seen, maxMs)
                 .thenRun(() -> connection.eventLoop().execute(action));
     }
 
     @Override
     public boolean hold(long bytes) {
-        return gateway.held().add(bytes);
+        return gateway.held.add(bytes);
     }
 
     @Override
     public void release(long bytes) {
-        gateway.held().remove(bytes);
+        gateway.held.remove(bytes);
     }
 
     NodeRuntime runtime() {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.requests.ApiError;
  * first response ends the others' waits. Responses hold locks, so the round collects all of them. Owned by the connection's event loop.
  */
 final class GatewayShareRound {
-    private final ShareLeaders leaders;
+    private final GatewayClient client;
     private final SplitShareSession session;
     private final ShareRequest request;
     private final int lockDurationMs;
@@ -41,18 +41,18 @@ final class GatewayShareRound {
     private int unfinished = 1;
 
     GatewayShareRound(
-            ShareLeaders leaders,
+            GatewayClient client,
             SplitShareSession session,
             ShareRequest request,
             int lockDurationMs,
             Runnable onEnded) {
-        this.leaders = leaders;
+        this.client = client;
         this.session = session;
         this.request = request;
         this.lockDurationMs = lockDurationMs;
         this.onEnded = onEnded;
         this.response = new ShareResponse(request);
-        this.acknowledgements = new ForwardedAcknowledgements(leaders, request);
+        this.acknowledgements = new ForwardedAcknowledgements(client, request);
         this.deliveries = new MergedDeliveries(request, acknowledgements);
         this.poll = request.newPoll(this::endWaits);
     }
@@ -79,7 +79,7 @@ final class GatewayShareRound {
             onPartFinished();
             return;
         }
-        List<LeaderShareSession> all = session.leaders(leaders.map());
+        List<LeaderShareSession> all = session.leaders(client.map());
         if (all.size() > 1
                 && (poll.isDue() || (session.hasBacklog && request.data().minBytes() <= 1))) {
             fetchInTurn(all, 0);
@@ -135,7 +135,7 @@ final class GatewayShareRound {
                             expire();
                         } else if (!complete && !needsRetry) {
                             needsRetry = true;
-                            leaders.onChange(GatewayClient.RETRY_MS, poll::wake);
+                            client.onChange(GatewayClient.RETRY_MS, poll::wake);
                         }
                         onConcurrentFetchEnded();
                     });
@@ -148,9 +148,9 @@ final class GatewayShareRound {
             return;
         }
         if (needsRetry && deliveries.isEmpty() && !poll.isDue()) {
-            leaders.onChange(
+            client.onChange(
                     Math.min(poll.leftMs(), GatewayClient.RETRY_MS),
-                    () -> fetchConcurrently(session.leaders(leaders.map())));
+                    () -> fetchConcurrently(session.leaders(client.map())));
         } else {
             endFetch();
         }
@@ -159,7 +159,7 @@ final class GatewayShareRound {
     private void endWaits() {
         List<Integer> brokers = List.copyOf(parked);
         parked.clear();
-        brokers.forEach(leaders::endFetchWait);
+        brokers.forEach(client::endFetchWait);
     }
 
     /** @param then receives whether the leader served all its partitions */
@@ -172,7 +172,7 @@ final class GatewayShareRound {
                 .setMaxWaitMs(waitMs)
                 .setMaxRecords(maxRecords)
                 .setMaxBytes(maxBytes);
-        leaders.sendTo(
+        client.sendTo(
                 leader.broker,
                 request.context(),
                 part,
@@ -213,7 +213,7 @@ final class GatewayShareRound {
     /** Returns whether an error only means that the metadata of the gateway or the leader is stale. */
     private boolean isMisrouted(QueueId id, Errors error) {
         boolean unknown = error == Errors.UNKNOWN_TOPIC_ID || error == Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        return PartitionLeaderHints.isStale(error) || (unknown && leaders.map().has("", id.topicId(), id.partition()));
+        return PartitionLeaderHints.isStale(error) || (unknown && client.map().has("", id.topicId(), id.partition()));
     }
 
     private void endFetch() {

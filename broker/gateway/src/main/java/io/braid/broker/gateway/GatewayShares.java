@@ -18,15 +18,15 @@ import org.apache.kafka.common.requests.ApiError;
 final class GatewayShares {
     private record Key(String group, String member) {}
 
-    private final ShareLeaders leaders;
+    private final GatewayClient client;
     private final ShareFetchHandler local;
     private final SharedBudget sessionHeap;
     private final Map<Key, SplitShareSession> sessions = new HashMap<>();
     private final ArrayDeque<ShareRequest> waiting = new ArrayDeque<>(1);
     private GatewayShareRound round; // null between requests
 
-    GatewayShares(ShareLeaders leaders, ShareFetchHandler local, SharedBudget sessionHeap) {
-        this.leaders = leaders;
+    GatewayShares(GatewayClient client, ShareFetchHandler local, SharedBudget sessionHeap) {
+        this.client = client;
         this.local = local;
         this.sessionHeap = sessionHeap;
     }
@@ -73,14 +73,14 @@ final class GatewayShares {
         if (session == null) {
             return new ApiError(Errors.SHARE_SESSION_NOT_FOUND);
         }
-        ApiError error = session.update(request, leaders.map());
+        ApiError error = session.update(request, client.map());
         if (error.is(Errors.SHARE_SESSION_LIMIT_REACHED)) {
-            session.contactedBrokers().forEach(broker -> new ForwardedAcknowledgements(leaders, request)
+            session.contactedBrokers().forEach(broker -> new ForwardedAcknowledgements(client, request)
                     .closeSession(broker, result -> {}));
             remove(key, session);
         }
         if (error.isSuccess()) {
-            round = new GatewayShareRound(leaders, session, request, local.lockDurationMs(request.group()), () -> {
+            round = new GatewayShareRound(client, session, request, local.lockDurationMs(request.group()), () -> {
                 if (request.isSessionless() || request.closes()) {
                     remove(key, session);
                 }

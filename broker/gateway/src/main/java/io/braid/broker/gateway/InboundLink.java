@@ -144,22 +144,15 @@ final class InboundLink {
     }
 
     void onNotice(ClientNotice notice, Consumer<ConnectionState> endFetchWait) {
+        Client client = clients.get(notice.connection());
+        if (client == null) {
+            return;
+        }
         switch (notice.type()) {
-            case DISCONNECTED -> {
-                Client removed = clients.remove(notice.connection());
-                if (removed != null) {
-                    removed.state.markClosed();
-                }
-            }
-            case COMPLETE_FETCH -> {
-                Client client = clients.get(notice.connection());
-                if (client != null) {
-                    endFetchWait.accept(client.state);
-                }
-            }
+            case DISCONNECTED -> clients.remove(notice.connection()).state.markClosed();
+            case COMPLETE_FETCH -> endFetchWait.accept(client.state);
             case RESUME -> {
-                Client client = clients.get(notice.connection());
-                if (client != null && client.rejectionId == notice.rejection()) {
+                if (client.rejectionId == notice.rejection()) {
                     client.rejectionId = 0;
                 }
             }

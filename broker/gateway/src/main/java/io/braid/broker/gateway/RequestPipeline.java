@@ -77,45 +77,44 @@ final class RequestPipeline<T> {
     /** Accepts a new request. */
     void onRequest(ForwardedRequest<T> forwarded) {
         if (closed) {
-            shell.respond(forwarded.request(), Optional.empty());
+            shell.respond(forwarded.request, Optional.empty());
             return;
         }
         requests.add(forwarded);
-        advance(forwarded.startMs());
+        advance(forwarded.startMs);
         if (forwarded.stage == Stage.QUEUED) {
             // Start the wait clock. A queued request does not count against the size limit for held requests,
             // because the connection already limits its requests in flight.
-            forwarded.waitedMs(forwarded.startMs());
+            forwarded.waitedMs(forwarded.startMs);
         }
     }
 
     /** Processes a broker's response to a part. {@code response} is empty if the request has no response. */
     void onResponse(ForwardedRequest<T> forwarded, ApiMessage part, Optional<ApiMessage> response, long nowMs) {
         ClusterMap map = shell.map();
-        Classification sorted = response.map(given -> forwarded.routing().from(forwarded.brokerOf(part), given))
-                .map(given -> forwarded
-                        .routing()
-                        .classify(map, forwarded.version(), part, given, () -> isEarly(map, forwarded, part)))
+        Classification sorted = response.map(given -> forwarded.routing.from(forwarded.brokerOf(part), given))
+                .map(given -> forwarded.routing.classify(
+                        map, forwarded.version, part, given, () -> isEarly(map, forwarded, part)))
                 .orElse(new Classification(Optional.empty(), Optional.empty(), Optional.empty()));
         onResult(map, forwarded, part, sorted, nowMs);
     }
 
     /** Returns whether an earlier request with one of the part's ordering keys is unfinished. */
     private boolean isEarly(ClusterMap map, ForwardedRequest<T> forwarded, ApiMessage part) {
-        Set<OrderingKey> keys = forwarded.routing().orderingKeys(map, part);
+        Set<OrderingKey> keys = forwarded.routing.orderingKeys(map, part);
         return requests.subList(0, requests.indexOf(forwarded)).stream()
                 .anyMatch(earlier -> earlier.stage != Stage.DONE && earlier.hasUnfinishedKey(map, keys));
     }
 
     /** Processes a part that could not be sent or was rejected unprocessed. */
     void onUnsent(ForwardedRequest<T> forwarded, ApiMessage part, long nowMs) {
-        onResult(shell.map(), forwarded, part, forwarded.routing().unsent(forwarded.version(), part), nowMs);
+        onResult(shell.map(), forwarded, part, forwarded.routing.unsent(forwarded.version, part), nowMs);
     }
 
     /** Processes a part that was sent but whose response was lost. */
     void onLost(ForwardedRequest<T> forwarded, ApiMessage part, long nowMs) {
         ClusterMap map = shell.map();
-        onResult(map, forwarded, part, forwarded.routing().lost(map, forwarded.version(), part), nowMs);
+        onResult(map, forwarded, part, forwarded.routing.lost(map, forwarded.version, part), nowMs);
     }
 
     /** Retries held requests after the map has changed or a backoff has elapsed. */
@@ -129,11 +128,11 @@ final class RequestPipeline<T> {
         closed = true;
         for (ForwardedRequest<T> forwarded : List.copyOf(requests)) {
             if (forwarded.stage == Stage.HELD) {
-                shell.release(forwarded.sizeBytes());
+                shell.release(forwarded.sizeBytes);
             }
             if (forwarded.stage == Stage.HELD || forwarded.stage == Stage.QUEUED) {
                 forwarded.stage = Stage.DONE;
-                shell.respond(forwarded.request(), Optional.empty());
+                shell.respond(forwarded.request, Optional.empty());
             }
         }
     }
@@ -205,7 +204,7 @@ final class RequestPipeline<T> {
      * Returns whether a request in flight has one of the same ordering keys, and brokers could not detect a reordering.
      */
     private boolean mustWait(ClusterMap map, ForwardedRequest<T> queued) {
-        if (queued.routing().canPipeline()) {
+        if (queued.routing.canPipeline()) {
             return false;
         }
         Set<OrderingKey> keys = queued.unsentKeys(map);
@@ -218,7 +217,7 @@ final class RequestPipeline<T> {
         boolean contended =
                 misrouted || requests.stream().anyMatch(other -> other != held && other.hasInFlightKey(map, keys));
         if (contended && held.waitedMs(nowMs) >= holdMs) {
-            shell.release(held.sizeBytes());
+            shell.release(held.sizeBytes);
             finish(held);
             return true;
         }
@@ -232,7 +231,7 @@ final class RequestPipeline<T> {
         if (!overtaken.isEmpty()) {
             held.failOvertaken(map, overtaken);
         }
-        shell.release(held.sizeBytes());
+        shell.release(held.sizeBytes);
         send(map, held, Stage.RETRYING, nowMs);
         return true;
     }
@@ -265,7 +264,7 @@ final class RequestPipeline<T> {
         if (forwarded.hasUnsentParts()
                 && !closed
                 && forwarded.waitedMs(nowMs) < holdMs
-                && shell.hold(forwarded.sizeBytes())) {
+                && shell.hold(forwarded.sizeBytes)) {
             forwarded.stage = Stage.HELD;
             shell.awaitChange();
         } else {
@@ -282,6 +281,6 @@ final class RequestPipeline<T> {
             // A request that was rejected as out of order may now succeed.
             requests.forEach(later -> later.retryReady = true);
         }
-        shell.respond(forwarded.request(), forwarded.response());
+        shell.respond(forwarded.request, forwarded.response());
     }
 }

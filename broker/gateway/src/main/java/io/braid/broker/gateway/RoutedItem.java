@@ -10,9 +10,6 @@ import org.apache.kafka.common.Uuid;
  * @param partition 0 if the item is not a partition
  */
 record RoutedItem<T>(String name, Uuid topicId, int partition, T data) {
-    static <T> RoutedItem<T> of(String topic, int partition, T data) {
-        return new RoutedItem<>(topic, Uuid.ZERO_UUID, partition, data);
-    }
 
     static <T> RoutedItem<T> of(String name, T data) {
         return new RoutedItem<>(name, Uuid.ZERO_UUID, 0, data);

@@ -160,10 +160,6 @@ public final class Page {
         return position.hasEpoch() && position.epoch() != origin.epoch() && !position.equals(origin.fetchedAt());
     }
 
-    public long logStart() {
-        return origin.logStart();
-    }
-
     /** Returns the last stable offset at the time of the fetch. */
     public long end() {
         return origin.end();

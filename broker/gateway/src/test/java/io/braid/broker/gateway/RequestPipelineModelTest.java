@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -277,8 +278,8 @@ class RequestPipelineModelTest {
             List<Change> changes = new ArrayList<>();
             if (part instanceof ProduceRequestData produce) {
                 produce.topicData().forEach(topic -> topic.partitionData().forEach(p -> {
-                    OrderingKey subject =
-                            RouteKind.LEADER.orderingKey(map(), RoutedItem.of(topic.name(), p.index(), p));
+                    OrderingKey subject = RouteKind.LEADER.orderingKey(
+                            map(), new RoutedItem<>(topic.name(), Uuid.ZERO_UUID, p.index(), p));
                     int sequence = client.idempotent
                             ? ((MemoryRecords) p.records())
                                     .batchIterator()
@@ -289,11 +290,11 @@ class RequestPipelineModelTest {
                 }));
             } else {
                 OrderingKey subject =
-                        forwarded.routing().orderingKeys(map(), part).iterator().next();
+                        forwarded.routing.orderingKeys(map(), part).iterator().next();
                 int shard = Math.floorMod(subject.key().name().hashCode(), 3);
                 changes.add(new Change(subject, shard, stamps.get(part), -1, true));
             }
-            Integer before = lastBroker.put(forwarded.request(), broker);
+            Integer before = lastBroker.put(forwarded.request, broker);
             if (planted && before != null && forwarded.stage == ForwardedRequest.Stage.RETRYING) {
                 brokers.send(before, new Call(changes, 0, 0, rejection -> {}, () -> {}, errors -> {}));
             }

@@ -38,7 +38,7 @@ class RequestPipelineTest {
         public String toString() {
             List<Integer> partitions = new ArrayList<>();
             part.topicData().forEach(topic -> topic.partitionData().forEach(p -> partitions.add(p.index())));
-            return passage.request() + partitions + "@" + broker;
+            return passage.request + partitions + "@" + broker;
         }
     }
 
