@@ -66,18 +66,15 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
     private final Set<String> introduced = new LinkedHashSet<>(); // in flight
     private boolean introducing;
     private boolean watching;
-    private long watchNotBeforeNs;
-    private boolean watchPaused;
+    private long watchNotBeforeNs = System.nanoTime();
     private int connection; // incremented to recognize responses from an earlier connection
     private boolean moveOn;
     private boolean onGateway;
     private boolean brokersStale; // the table may have the addresses of another kind of listener, or of another gateway
 
-    private long notBeforeNs;
-    private boolean paused;
+    private long notBeforeNs = System.nanoTime();
     private boolean creating;
-    private long createAtNs;
-    private boolean createPaused;
+    private long createAtNs = System.nanoTime();
     private boolean refreshWanted;
     private boolean renewalWanted;
     private long changedVersion; // an introduction from an older version could undo a reported change
@@ -89,8 +86,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
     private long aheadVersion;
     private long catchUpAtNs;
     private final Set<BrokerLink> catchingUp = new HashSet<>(); // one request per link, because a broker may be silent
-    private long caughtUpAtNs;
-    private boolean caughtUpOnce;
+    private long catchUpNotBeforeNs = System.nanoTime();
 
     /** @param any returns a ready link to any broker, or starts connecting if there is none */
     WatchDuty(
@@ -183,14 +179,14 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
     @Override
     public long poll(BrokerLink link, long nowNs) {
         long nextNs = Math.min(Math.min(create(nowNs), catchUp(nowNs)), renew(nowNs));
-        if (paused && notBeforeNs - nowNs > 0) {
+        if (notBeforeNs - nowNs > 0) {
             return Math.min(nextNs, notBeforeNs - nowNs);
         }
-        paused = false;
+
         if (introducing) {
             return nextNs; // a watch started now would not include these topics
         }
-        if (!watching && watchPaused && watchNotBeforeNs - nowNs > 0) {
+        if (!watching && watchNotBeforeNs - nowNs > 0) {
             nextNs = Math.min(nextNs, watchNotBeforeNs - nowNs);
         } else if (!watching) {
             watch(link, nowNs);
@@ -218,8 +214,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
                 List.copyOf(watched),
                 List.copyOf(introduced));
         watching = true;
-        watchPaused = watched.size() > FEW_TOPICS;
-        watchNotBeforeNs = nowNs + watched.size() * WATCH_PAUSE_NS;
+        watchNotBeforeNs = nowNs + (watched.size() > FEW_TOPICS ? watched.size() * WATCH_PAUSE_NS : 0);
         send(link, request, response -> {
             watching = false;
             if (response.isPresent()) {
@@ -302,7 +297,6 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
     }
 
     private void pause() {
-        paused = true;
         notBeforeNs = System.nanoTime() + backoff.nextNs();
     }
 
@@ -395,7 +389,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
         if (missing.isEmpty() || creating) {
             return Long.MAX_VALUE;
         }
-        if (createPaused && createAtNs - nowNs > 0) {
+        if (createAtNs - nowNs > 0) {
             return createAtNs - nowNs;
         }
         Optional<BrokerLink> link = any.get();
@@ -403,7 +397,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
             return Long.MAX_VALUE; // the link wakes us when it is ready
         }
         creating = true;
-        createPaused = true;
+
         createAtNs = nowNs + config.retryBackoffMax().toNanos();
         MetadataRequests.send(link.get(), missing, config.autoCreateTopics(), config.requestTimeout())
                 .whenComplete((response, failure) -> {
@@ -436,9 +430,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
         if (!canCatchUp()) {
             return Long.MAX_VALUE;
         }
-        long dueNs = caughtUpOnce
-                ? Math.max(catchUpAtNs - nowNs, caughtUpAtNs + CATCH_UP_PAUSE_NS - nowNs)
-                : catchUpAtNs - nowNs;
+        long dueNs = Math.max(catchUpAtNs - nowNs, catchUpNotBeforeNs - nowNs);
         if (dueNs > 0) {
             return dueNs;
         }
@@ -450,8 +442,7 @@ final class WatchDuty implements MetadataDuty, PrefixListener {
             return Long.MAX_VALUE;
         }
         catchingUp.add(from);
-        caughtUpOnce = true;
-        caughtUpAtNs = nowNs;
+        catchUpNotBeforeNs = nowNs + CATCH_UP_PAUSE_NS;
         MetadataWatchRequest request =
                 new MetadataWatchRequest(state.table().version(), 0, List.copyOf(watched), List.of());
         from.request(WatchApi.VERSION, request, MetadataWatchResponse.class).whenComplete((response, failure) -> {

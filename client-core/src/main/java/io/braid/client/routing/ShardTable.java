@@ -2,6 +2,8 @@ package io.braid.client.routing;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The leaders of the shards that hold the topics in use. Each shard takes 8 bytes, and only pages that contain a known
@@ -13,24 +15,21 @@ public final class ShardTable {
     /** Indicates that a shard has no leader or is unknown. */
     public static final int NONE = -1;
 
-    static final ShardTable EMPTY = new ShardTable(new int[0], new long[0][][]);
+    static final ShardTable EMPTY = new ShardTable(new TreeMap<>());
 
-    private static final int POOL_SHIFT = 16;
-    private static final int INDEX_MASK = 0xffff;
     private static final int PAGE_BITS = 6;
-    private static final int PAGE = 1 << PAGE_BITS;
+    private static final int INDEX_MASK = (1 << PAGE_BITS) - 1;
+    private static final long[] NO_SHARDS = {};
     private static final long UNKNOWN = -1;
 
-    private final int[] pools; // ids, ascending
-    /**
-     * Indexed by position in {@code pools}, page, and index in the page. Each value has the leader in its upper half
-     * and the epoch in its lower half. A page may be missing or short.
-     */
-    private final long[][][] pages;
+    /** The shard ids of each page without their index, ascending. */
+    private final int[] pageIds;
+    /** Each value has the leader in its upper half and the epoch in its lower half. A page ends after its last known shard. */
+    private final long[][] pages;
 
-    private ShardTable(int[] pools, long[][][] pages) {
-        this.pools = pools;
-        this.pages = pages;
+    private ShardTable(SortedMap<Integer, long[]> byId) {
+        this.pageIds = byId.keySet().stream().mapToInt(Integer::intValue).toArray();
+        this.pages = byId.values().toArray(long[][]::new);
     }
 
     /**
@@ -52,103 +51,44 @@ public final class ShardTable {
     }
 
     private long value(int shard) {
-        int pool = Arrays.binarySearch(pools, shard >>> POOL_SHIFT);
-        int page = (shard & INDEX_MASK) >>> PAGE_BITS;
-        if (pool < 0 || page >= pages[pool].length) {
-            return UNKNOWN;
-        }
-        long[] values = pages[pool][page];
-        int index = shard & (PAGE - 1);
-        return values == null || index >= values.length ? UNKNOWN : values[index];
+        return value(page(shard >>> PAGE_BITS), shard & INDEX_MASK);
+    }
+
+    private long[] page(int id) {
+        int at = Arrays.binarySearch(pageIds, id);
+        return at < 0 ? NO_SHARDS : pages[at];
+    }
+
+    private static long value(long[] page, int index) {
+        return index < page.length ? page[index] : UNKNOWN;
     }
 
     /** Returns the updated table, or this table if nothing changes. */
     public ShardTable with(Collection<Entry> updates) {
-        Edit edit = new Edit(this);
+        SortedMap<Integer, long[]> changed = new TreeMap<>();
         for (Entry entry : updates) {
-            int known = edit.table.leaderEpoch(entry.shard());
-            boolean older = entry.leaderEpoch() < known;
-            boolean same = entry.leaderEpoch() == known && entry.leader() == edit.table.leader(entry.shard());
-            if (!older && !same) {
-                edit.put(entry);
+            int id = entry.shard() >>> PAGE_BITS;
+            int index = entry.shard() & INDEX_MASK;
+            long[] page = changed.getOrDefault(id, page(id));
+            long known = value(page, index);
+            long updated = ((long) entry.leader() << 32) | (entry.leaderEpoch() & 0xffffffffL);
+            if (entry.leaderEpoch() >= (int) known && updated != known) {
+                changed.put(id, copyWith(page, index, updated));
             }
         }
-        return edit.table;
+        if (changed.isEmpty()) {
+            return this;
+        }
+        for (int at = 0; at < pages.length; at++) {
+            changed.putIfAbsent(pageIds[at], pages[at]);
+        }
+        return new ShardTable(changed);
     }
 
-    /** A copy-on-write edit of a table. Parts that were already copied are modified in place. */
-    private static final class Edit {
-        private final ShardTable from;
-        private ShardTable table;
-
-        Edit(ShardTable from) {
-            this.from = from;
-            this.table = from;
-        }
-
-        void put(Entry entry) {
-            int pool = own(entry.shard() >>> POOL_SHIFT);
-            int page = (entry.shard() & INDEX_MASK) >>> PAGE_BITS;
-            int index = entry.shard() & (PAGE - 1);
-            long[][] of = table.pages[pool];
-            if (page >= of.length) {
-                of = Arrays.copyOf(of, page + 1);
-                table.pages[pool] = of;
-            }
-            of[page] = own(of[page], original(entry.shard() >>> POOL_SHIFT, page), index);
-            of[page][index] = ((long) entry.leader() << 32) | (entry.leaderEpoch() & 0xffffffffL);
-        }
-
-        /** Copies the pool if necessary and returns its position in the table. */
-        private int own(int id) {
-            if (table == from) {
-                table = new ShardTable(from.pools, from.pages.clone());
-            }
-            int at = Arrays.binarySearch(table.pools, id);
-            if (at < 0) {
-                at = -at - 1;
-                table = table.withPool(at, id);
-            }
-            if (table.pages[at] == from.pagesOf(id)) {
-                table.pages[at] = table.pages[at].clone();
-            }
-            return at;
-        }
-
-        private long[] original(int pool, int page) {
-            long[][] of = from.pagesOf(pool);
-            return of == null || page >= of.length ? null : of[page];
-        }
-
-        /** Returns a writable page that is large enough for the index. */
-        private static long[] own(long[] page, long[] original, int index) {
-            int had = page == null ? 0 : page.length;
-            if (index < had) {
-                return page == original ? page.clone() : page;
-            }
-            long[] grown = new long[Math.min(PAGE, Math.max(index + 1, 2 * had))];
-            if (page != null) {
-                System.arraycopy(page, 0, grown, 0, had);
-            }
-            Arrays.fill(grown, had, grown.length, UNKNOWN);
-            return grown;
-        }
-    }
-
-    private long[][] pagesOf(int pool) {
-        int at = Arrays.binarySearch(pools, pool);
-        return at < 0 ? null : pages[at];
-    }
-
-    private ShardTable withPool(int place, int id) {
-        int[] moreIds = new int[pools.length + 1];
-        System.arraycopy(pools, 0, moreIds, 0, place);
-        moreIds[place] = id;
-        System.arraycopy(pools, place, moreIds, place + 1, pools.length - place);
-        long[][][] morePages = new long[pages.length + 1][][];
-        System.arraycopy(pages, 0, morePages, 0, place);
-        morePages[place] = new long[0][];
-        System.arraycopy(pages, place, morePages, place + 1, pages.length - place);
-        return new ShardTable(moreIds, morePages);
+    private static long[] copyWith(long[] page, int index, long value) {
+        long[] copy = Arrays.copyOf(page, Math.max(page.length, index + 1));
+        Arrays.fill(copy, page.length, copy.length, UNKNOWN);
+        copy[index] = value;
+        return copy;
     }
 }
