@@ -82,18 +82,18 @@ final class Commits {
         return shared.get(fetcher -> {
             List<CompletableFuture<Void>> started = new ArrayList<>();
             List<AssignedPartition> taken =
-                    fetcher.positions().takeUncommitted(among == null ? null : fetcher.find(among));
+                    fetcher.positions.takeUncommitted(among == null ? null : fetcher.find(among));
             Map<TopicPartition, OffsetAndMetadata> offsets = positions(taken);
             if (!offsets.isEmpty()) {
-                Matches ids = fetcher.ids().forCommit(fetcher.ids().of(offsets.keySet()));
+                Matches ids = fetcher.ids.forCommit(fetcher.ids.of(offsets.keySet()));
                 started.add(order.pipelined(() -> send(offsets, ids)).whenComplete((done, failure) -> {
                     if (failure != null) {
                         log.debug("commit failed partitions={} cause={}", offsets.size(), failure.toString());
-                        shared.change(locked -> locked.positions().uncommit(taken));
+                        shared.change(locked -> locked.positions.uncommit(taken));
                     }
                 }));
             }
-            started.addAll(scanned.commitChanged(fetcher.scans(), among, paced));
+            started.addAll(scanned.commitChanged(fetcher.scans, among, paced));
             return started.isEmpty()
                     ? pending()
                     : join(CompletableFuture.allOf(started.toArray(CompletableFuture[]::new)));
@@ -111,18 +111,13 @@ final class Commits {
     MemberOffsets take(MemberIdentity as) {
         scanned.beforeTake();
         MemberOffsets taken = shared.get(fetcher -> {
-            Map<TopicPartition, OffsetAndMetadata> offsets =
-                    positions(fetcher.positions().takeUncommitted(null));
-            scanned.take(fetcher.scans(), offsets);
+            Map<TopicPartition, OffsetAndMetadata> offsets = positions(fetcher.positions.takeUncommitted(null));
+            scanned.take(fetcher.scans, offsets);
             return member.signed(
-                    as,
-                    new IdentifiedOffsets(
-                            offsets,
-                            fetcher.ids().of(offsets.keySet()),
-                            fetcher.ids().version()));
+                    as, new IdentifiedOffsets(offsets, fetcher.ids.of(offsets.keySet()), fetcher.ids.version()));
         });
         scanned.afterTake();
-        if (shared.get(fetcher -> fetcher.positions().takeLost())) {
+        if (shared.get(fetcher -> fetcher.positions.takeLost())) {
             throw new TransactionAbortableException(
                     "partitions were reassigned after records were consumed from them; abort the transaction,"
                             + " because their new owner will read those records again");
@@ -132,7 +127,7 @@ final class Commits {
 
     /** Returns the number of uncommitted positions in the topics whose scans are catching up. */
     long changedWhileBehind() {
-        return shared.get(fetcher -> fetcher.scans().topics().stream()
+        return shared.get(fetcher -> fetcher.scans.topics().stream()
                 .filter(topic -> topic.scans.stream().anyMatch(Scan::isCatchingUp))
                 .mapToLong(topic -> topic.progress.changed())
                 .sum());
@@ -143,7 +138,7 @@ final class Commits {
         long nowNs = System.nanoTime();
         shared.change(fetcher -> {
             fetcher.restart(nowNs);
-            fetcher.positions().takeLost();
+            fetcher.positions.takeLost();
         });
         shared.signal();
         wake.run();
@@ -189,7 +184,7 @@ final class Commits {
             long nowNs = System.nanoTime();
             shared.change(fetcher -> lookups.forEach((partition, lookup) -> {
                 if (failure != null) {
-                    fetcher.lookups().onLookupFailed(partition, lookup, Failures.ofRequest(failure), nowNs);
+                    fetcher.lookups.onLookupFailed(partition, lookup, Failures.ofRequest(failure), nowNs);
                     return;
                 }
                 OffsetAndMetadata at = offsets.get(partition.name);
@@ -197,7 +192,7 @@ final class Commits {
                 int epoch = at == null
                         ? AssignedPartition.NO_EPOCH
                         : at.leaderEpoch().orElse(-1);
-                fetcher.lookups().onCommitted(partition, lookup, offset, epoch, nowNs);
+                fetcher.lookups.onCommitted(partition, lookup, offset, epoch, nowNs);
             }));
             shared.signal();
             wake.run();

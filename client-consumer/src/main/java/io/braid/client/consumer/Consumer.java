@@ -270,8 +270,8 @@ public final class Consumer<K, V> implements AutoCloseable {
             throw new IllegalArgumentException("offset " + offset.offset());
         }
         int epoch = offset.leaderEpoch().orElse(AssignedPartition.NO_EPOCH);
-        change(fetcher -> fetcher.positions()
-                .seek(fetcher.detachToSeek(partition, System.nanoTime()), offset.offset(), epoch, System.nanoTime()));
+        change(fetcher -> fetcher.positions.seek(
+                fetcher.detachToSeek(partition, System.nanoTime()), offset.offset(), epoch, System.nanoTime()));
     }
 
     /**
@@ -295,7 +295,7 @@ public final class Consumer<K, V> implements AutoCloseable {
     private void seekBy(Collection<TopicPartition> partitions, OffsetReset reset) {
         long nowNs = System.nanoTime();
         change(fetcher -> partitions.forEach(
-                partition -> fetcher.positions().seek(fetcher.detachToSeek(partition, nowNs), reset, nowNs)));
+                partition -> fetcher.positions.seek(fetcher.detachToSeek(partition, nowNs), reset, nowNs)));
     }
 
     private void change(java.util.function.Consumer<Fetcher> change) {
@@ -386,7 +386,7 @@ public final class Consumer<K, V> implements AutoCloseable {
      */
     public void commit() {
         parts.checkMayWait();
-        boolean seeking = parts.shared.get(fetcher -> fetcher.positions().isSeeking());
+        boolean seeking = parts.shared.get(fetcher -> fetcher.positions.isSeeking());
         parts.waits.await(commitAsync());
         if (seeking) {
             parts.waits.seeks();

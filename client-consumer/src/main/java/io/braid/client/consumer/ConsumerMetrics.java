@@ -79,7 +79,7 @@ final class ConsumerMetrics {
                 "lag.max",
                 "Maximum lag of any assigned partition, in records",
                 null,
-                () -> shared.get(fetcher -> fetcher.positions().maxLag()));
+                () -> shared.get(fetcher -> fetcher.positions.maxLag()));
         gauge(
                 "partitions.tracked",
                 "Partition positions held in memory",

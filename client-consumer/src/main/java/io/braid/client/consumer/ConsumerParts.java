@@ -46,7 +46,7 @@ final class ConsumerParts {
         topics = new TopicsInUse(this);
         autoCommit = new AutoCommit(commits, config.autoCommitInterval(), config.autoCommit() && group.isPresent());
         shared.change(fetcher -> {
-            fetcher.ids().commitsManually = () -> group.isPresent() && !autoCommit.enabled();
+            fetcher.ids.commitsManually = () -> group.isPresent() && !autoCommit.enabled();
             fetcher.onVanished = () -> {
                 permissions.onVanished();
                 shared.signal();

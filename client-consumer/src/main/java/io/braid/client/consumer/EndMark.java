@@ -21,7 +21,7 @@ final class EndMark implements BooleanSupplier {
     EndMark(ConsumerParts parts, LogOffsets logs) {
         this.parts = parts;
         this.logs = logs;
-        this.serial = parts.shared.get(fetcher -> fetcher.scanFetches().serial());
+        this.serial = parts.shared.get(fetcher -> fetcher.scanFetches.serial());
     }
 
     @Override
@@ -35,7 +35,7 @@ final class EndMark implements BooleanSupplier {
 
     private boolean scansHavePassed(Fetcher fetcher) {
         boolean passed = true;
-        for (ScannedTopic topic : fetcher.scans().topics()) {
+        for (ScannedTopic topic : fetcher.scans.topics()) {
             for (Scan scan : topic.scans) {
                 passed &= scan.stage != Scan.Stage.NEW;
                 for (ScanCursor cursor : scan.cursors.values()) {

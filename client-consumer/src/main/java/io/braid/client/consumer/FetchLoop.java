@@ -69,10 +69,10 @@ final class FetchLoop implements ClusterClient.Listener {
         long nowNs = System.nanoTime();
         applyRouting(nowNs);
         long nextNs = Math.min(scans.poll(nowNs), shared.get(fetcher -> fetcher.tick(nowNs)));
-        if (shared.get(fetcher -> fetcher.positions().unsettled())) {
+        if (shared.get(fetcher -> fetcher.positions.unsettled())) {
             nextNs = Math.min(nextNs, lookUp(nowNs));
         }
-        for (FetchSession session : shared.get(fetcher -> fetcher.sessions().sendable(nowNs))) {
+        for (FetchSession session : shared.get(fetcher -> fetcher.sessions.sendable(nowNs))) {
             nextNs = Math.min(nextNs, serve(session, nowNs));
         }
         if (nextNs != Long.MAX_VALUE) {
@@ -86,7 +86,7 @@ final class FetchLoop implements ClusterClient.Listener {
     private long serve(FetchSession session, long nowNs) {
         Optional<BrokerLink> link = cluster.link(session.broker, nowNs);
         if (link.isEmpty() || !link.get().ready()) {
-            shared.change(fetcher -> fetcher.sessions().backToLeaders(session, nowNs));
+            shared.change(fetcher -> fetcher.sessions.backToLeaders(session, nowNs));
             if (link.isEmpty()) {
                 cluster.refresh();
                 return Long.MAX_VALUE;
@@ -102,11 +102,11 @@ final class FetchLoop implements ClusterClient.Listener {
         long sentNs = System.nanoTime();
         short version = to.versions()
                 .version(ApiKeys.FETCH, shared.get(Fetcher::hasIds) ? FETCH_VERSIONS : FETCH_VERSIONS_BY_NAME);
-        FetchSession.Call call = shared.get(fetcher -> fetcher.sessions().next(session, version));
+        FetchSession.Call call = shared.get(fetcher -> fetcher.sessions.next(session, version));
         int maxWaitMs = Math.toIntExact(config.fetchMaxWait().toMillis());
         FetchRequestData request = call.request()
                 .setMinBytes(config.fetchMinBytes())
-                .setMaxWaitMs(shared.get(fetcher -> fetcher.sessions().maxWaitMs(maxWaitMs, sentNs)))
+                .setMaxWaitMs(shared.get(fetcher -> fetcher.sessions.maxWaitMs(maxWaitMs, sentNs)))
                 .setIsolationLevel(config.isolation().id());
         if (!config.rack().isEmpty()) {
             request.setRackId(config.rack());
@@ -122,9 +122,9 @@ final class FetchLoop implements ClusterClient.Listener {
             log.debug("fetch failed broker={} cause={}", call.session().broker, thrown.toString());
             shared.change(fetcher -> {
                 if (thrown instanceof IllegalArgumentException) {
-                    fetcher.sessions().onUnusable(call, nowNs);
+                    fetcher.sessions.onUnusable(call, nowNs);
                 } else {
-                    fetcher.sessions().onLost(call, nowNs);
+                    fetcher.sessions.onLost(call, nowNs);
                 }
             });
             wake();
@@ -146,7 +146,7 @@ final class FetchLoop implements ClusterClient.Listener {
             }
         } catch (RuntimeException e) { // a bug in the client or the broker; a new session may recover
             log.error("cannot process fetch response broker={}", call.session().broker, e);
-            shared.change(fetcher -> fetcher.sessions().onUnusable(call, nowNs));
+            shared.change(fetcher -> fetcher.sessions.onUnusable(call, nowNs));
         }
         shared.signal();
         cluster.seen(from, MetadataVersionTag.of(response).orElse(0));
@@ -195,7 +195,7 @@ final class FetchLoop implements ClusterClient.Listener {
 
     private long lookUp(long nowNs) {
         List<AssignedPartition> needCommitted =
-                shared.get(fetcher -> fetcher.positions().takeUnsettled(Stage.NEEDS_COMMITTED));
+                shared.get(fetcher -> fetcher.positions.takeUnsettled(Stage.NEEDS_COMMITTED));
         if (!needCommitted.isEmpty()) {
             commits.fetchCommitted(needCommitted);
         }
@@ -219,7 +219,7 @@ final class FetchLoop implements ClusterClient.Listener {
         Map<Integer, Map<TopicPartition, Query>> byLeader = new HashMap<>();
         Map<TopicPartition, PendingLookup> pending = new HashMap<>();
         shared.change(fetcher -> {
-            for (AssignedPartition partition : fetcher.positions().takeUnsettled(stage)) {
+            for (AssignedPartition partition : fetcher.positions.takeUnsettled(stage)) {
                 pending.put(partition.name, new PendingLookup(partition, partition.lookups));
                 long wanted = validates ? partition.fetchEpoch : timestamp(partition.reset, wallMs);
                 byLeader.computeIfAbsent(partition.leader, id -> new HashMap<>())
@@ -234,7 +234,7 @@ final class FetchLoop implements ClusterClient.Listener {
             if (link.filter(BrokerLink::ready).isEmpty()) {
                 shared.change(fetcher -> queries.keySet().forEach(at -> {
                     PendingLookup one = pending.get(at);
-                    fetcher.lookups().onUnreachable(one.partition(), one.lookup(), nowNs);
+                    fetcher.lookups.onUnreachable(one.partition(), one.lookup(), nowNs);
                 }));
                 return;
             }
@@ -258,15 +258,15 @@ final class FetchLoop implements ClusterClient.Listener {
                     "lookup failed partition={} cause={}",
                     partition.name,
                     response.failure().toString());
-            boolean stale = shared.get(fetcher ->
-                    fetcher.lookups().onLookupFailed(partition, pending.lookup(), response.failure(), nowNs));
+            boolean stale = shared.get(
+                    fetcher -> fetcher.lookups.onLookupFailed(partition, pending.lookup(), response.failure(), nowNs));
             if (stale) {
                 cluster.refresh();
             }
             return;
         }
         shared.change(fetcher -> {
-            LookupResponseHandler lookups = fetcher.lookups();
+            LookupResponseHandler lookups = fetcher.lookups;
             if (stage == Stage.NEEDS_OFFSET) {
                 lookups.onOffset(partition, pending.lookup(), response.offset(), response.leaderEpoch(), nowNs);
             } else {
@@ -314,7 +314,7 @@ final class FetchLoop implements ClusterClient.Listener {
         alarm.cancel();
         long nowNs = System.nanoTime();
         shared.change(fetcher -> {
-            for (FetchSession session : fetcher.sessions().all()) {
+            for (FetchSession session : fetcher.sessions.all()) {
                 Optional<BrokerLink> link = cluster.link(session.broker, nowNs).filter(BrokerLink::ready);
                 if (link.isPresent() && session.last().isPresent()) {
                     link.get().requestUpTo(FETCH_VERSIONS, session.last().get(), FetchResponseData.class);

@@ -31,17 +31,20 @@ import org.apache.kafka.common.message.FetchResponseData;
  * partitions.
  */
 final class Fetcher {
+    final FetchSessions sessions;
+    final Positions positions;
+    /** Handles the results of the lookups that were started with {@link Positions#takeUnsettled}. */
+    final LookupResponseHandler lookups;
+
+    final Scans scans;
+    final ScanFetches scanFetches;
+    final TopicIds ids;
+
     private final AssignedTopics assigned = new AssignedTopics();
     private final ReadFailures failures = new ReadFailures();
     private final ReceivedChunks received;
-    private final FetchSessions sessions;
     private final Delays delays;
-    private final Positions positions;
-    private final LookupResponseHandler lookups;
     private final FetchResponseHandler responses;
-    private final Scans scans;
-    private final ScanFetches scanFetches;
-    private final TopicIds ids;
     private RoutingTable table = RoutingTable.EMPTY;
 
     /** Stands for the entire consumer in {@link ReadFailures}. */
@@ -63,35 +66,10 @@ final class Fetcher {
         ids = new TopicIds(assigned, scans);
     }
 
-    TopicIds ids() {
-        return ids;
-    }
-
-    Scans scans() {
-        return scans;
-    }
-
-    ScanFetches scanFetches() {
-        return scanFetches;
-    }
-
     /** Returns whether the fetch loop has work after a chunk was handed back. */
     boolean mayFetch(long nowNs) {
         return sessions.maySend(nowNs)
                 || (!scans.topics().isEmpty() && (scanFetches.mayContinue() || positions.unsettled()));
-    }
-
-    FetchSessions sessions() {
-        return sessions;
-    }
-
-    Positions positions() {
-        return positions;
-    }
-
-    /** Returns the handler for the results of lookups started with {@link Positions#takeUnsettled}. */
-    LookupResponseHandler lookups() {
-        return lookups;
     }
 
     // ---- assignment

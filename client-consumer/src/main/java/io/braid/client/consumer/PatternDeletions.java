@@ -42,8 +42,8 @@ final class PatternDeletions implements PrefixListener {
             parts.cluster.addPrefixListener(this);
         }
         parts.shared.change(fetcher -> {
-            fetcher.ids().delivered.withPrefix(parts.cluster::watchPrefix);
-            fetcher.ids().announced.withPrefix(parts.cluster::watchPrefix);
+            fetcher.ids.delivered.withPrefix(parts.cluster::watchPrefix);
+            fetcher.ids.announced.withPrefix(parts.cluster::watchPrefix);
         });
         for (String topic : suspects.stream().limit(TOPICS_PER_ROUND).toList()) {
             suspects.remove(topic);
@@ -62,11 +62,11 @@ final class PatternDeletions implements PrefixListener {
     }
 
     private boolean isKnownAsAnother(String topic, Uuid id) {
-        return parts.shared.get(fetcher -> fetcher.ids().differs(topic, id));
+        return parts.shared.get(fetcher -> fetcher.ids.differs(topic, id));
     }
 
     private boolean isBuffered(String topic) {
-        return parts.shared.get(fetcher -> !fetcher.ids().of(topic).equals(Uuid.ZERO_UUID));
+        return parts.shared.get(fetcher -> !fetcher.ids.of(topic).equals(Uuid.ZERO_UUID));
     }
 
     /** Removes the rows of a topic and revokes its partitions, if it has been deleted or re-created. */
@@ -93,9 +93,8 @@ final class PatternDeletions implements PrefixListener {
 
     @Override
     public boolean hasTopics() {
-        return parts.shared.get(fetcher -> fetcher.scans().pattern() != null
-                && !(fetcher.ids().delivered.isEmpty()
-                        && fetcher.ids().announced.isEmpty()));
+        return parts.shared.get(fetcher -> fetcher.scans.pattern() != null
+                && !(fetcher.ids.delivered.isEmpty() && fetcher.ids.announced.isEmpty()));
     }
 
     @Override
@@ -110,8 +109,8 @@ final class PatternDeletions implements PrefixListener {
     public void onChangesLost(long version) {
         changedVersion = Math.max(changedVersion, version);
         parts.shared.change(fetcher -> {
-            suspects.addAll(fetcher.ids().delivered.names());
-            suspects.addAll(fetcher.ids().announced.names());
+            suspects.addAll(fetcher.ids.delivered.names());
+            suspects.addAll(fetcher.ids.announced.names());
         });
     }
 }

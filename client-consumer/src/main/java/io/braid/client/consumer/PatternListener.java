@@ -90,7 +90,7 @@ final class PatternListener implements RebalanceListener {
         }
         RangeSet slots = removed.rangesOf(nameOf(removed));
         List<NamedPartition> known =
-                parts.shared.get(fetcher -> (announces ? fetcher.ids().announced : fetcher.ids().delivered).in(slots));
+                parts.shared.get(fetcher -> (announces ? fetcher.ids.announced : fetcher.ids.delivered).in(slots));
         try {
             // A listing omits the topics that have just been deleted.
             callback.accept(
@@ -99,8 +99,8 @@ final class PatternListener implements RebalanceListener {
                             : lazy(removed, pages -> setOf(pages).union(PartitionSet.ofNamed(known))));
         } finally {
             parts.shared.change(fetcher -> known.forEach(name -> {
-                fetcher.ids().announced.remove(name.topic(), name.partition());
-                fetcher.ids().delivered.remove(name.topic(), name.partition());
+                fetcher.ids.announced.remove(name.topic(), name.partition());
+                fetcher.ids.delivered.remove(name.topic(), name.partition());
             }));
         }
     }
@@ -113,13 +113,13 @@ final class PatternListener implements RebalanceListener {
     void revokeDeleted(String topic, Uuid id, long version) {
         List<NamedPartition> deleted = new ArrayList<>();
         parts.shared.change(fetcher -> {
-            TopicIds ids = fetcher.ids();
+            TopicIds ids = fetcher.ids;
             deleted.addAll(ids.announced.update(topic, id, version));
             if (!deleted.isEmpty()) {
                 ids.announced.remove(topic);
             }
             deleted.addAll(ids.delivered.update(topic, id, version));
-            ScannedPattern pattern = fetcher.scans().pattern();
+            ScannedPattern pattern = fetcher.scans.pattern();
             if (pattern != null
                     && !deleted.isEmpty()
                     && ids.of(topic).equals(deleted.get(0).topicId())) {
@@ -136,7 +136,7 @@ final class PatternListener implements RebalanceListener {
      * released their deleted predecessors.
      */
     CompletableFuture<Void> announce(ScanFetchResponse response) {
-        List<Matches> unknown = parts.shared.get(fetcher -> unknownIn(response, fetcher.ids()));
+        List<Matches> unknown = parts.shared.get(fetcher -> unknownIn(response, fetcher.ids));
         if (unknown.isEmpty()) {
             return CommitOrder.done();
         }
@@ -161,7 +161,7 @@ final class PatternListener implements RebalanceListener {
     }
 
     private static boolean announce(Fetcher fetcher, NamedPartition name, long version) {
-        KnownPartitions announced = fetcher.ids().announced;
+        KnownPartitions announced = fetcher.ids.announced;
         return !announced.differs(name.topic(), name.topicId())
                 && announced.add(name.topic(), name.topicId(), name.partition(), version);
     }
@@ -189,7 +189,7 @@ final class PatternListener implements RebalanceListener {
     }
 
     private static boolean isRead(Fetcher fetcher, NamedPartition name) {
-        Scan scan = fetcher.scans().of(new TopicPartition(name.topic(), name.partition()));
+        Scan scan = fetcher.scans.of(new TopicPartition(name.topic(), name.partition()));
         return scan != null && scan.mayFetch();
     }
 
@@ -202,8 +202,7 @@ final class PatternListener implements RebalanceListener {
     }
 
     private long version() {
-        return parts.shared.get(fetcher ->
-                fetcher.scans().pattern() == null ? 0 : fetcher.scans().pattern().version);
+        return parts.shared.get(fetcher -> fetcher.scans.pattern() == null ? 0 : fetcher.scans.pattern().version);
     }
 
     private PartitionSet lazy(PartitionSet slots, Function<List<Matches>, PartitionSet> result) {

@@ -54,7 +54,7 @@ final class PatternLoop {
 
     /** Runs one pass. Returns the nanoseconds until the next one, or {@link Long#MAX_VALUE}. */
     long poll(long nowNs) {
-        ScannedPattern pattern = shared.get(fetcher -> fetcher.scans().pattern());
+        ScannedPattern pattern = shared.get(fetcher -> fetcher.scans.pattern());
         if (pattern == null) {
             releaseAllBut(Set.of());
             return Long.MAX_VALUE;
@@ -116,12 +116,12 @@ final class PatternLoop {
                         throw ScanErrors.of(error, pattern);
                     }
                     shared.change(fetcher ->
-                            fetcher.scans().onRoute(pattern, response.results().get(0), System.nanoTime()));
+                            fetcher.scans.onRoute(pattern, response.results().get(0), System.nanoTime()));
                     parts.wakeLoop();
                 })
                 .exceptionally(failure -> {
                     shared.change(fetcher -> pattern.scans.forEach(
-                            scan -> fetcher.scans().onFailure(scan, Failures.ofRequest(failure), System.nanoTime())));
+                            scan -> fetcher.scans.onFailure(scan, Failures.ofRequest(failure), System.nanoTime())));
                     shared.signal();
                     return null;
                 })

@@ -112,9 +112,9 @@ final class PatternSurvey extends ScanSurvey {
     private void detach(Fetcher fetcher, Matches listed, int index, boolean hasOffset) {
         int key = scan.stage == Scan.Stage.RUNNING ? pattern.keyOf(listed, index) : PatternKeys.NONE;
         if (key != PatternKeys.NONE) {
-            AssignedPartition row = fetcher.scans().rows.detach(scan, key, System.nanoTime());
+            AssignedPartition row = fetcher.scans.rows.detach(scan, key, System.nanoTime());
             if (!hasOffset && row.stage == AssignedPartition.Stage.NEEDS_COMMITTED) {
-                fetcher.positions().beginByReset(row, System.nanoTime()); // later, it would count as a new partition
+                fetcher.positions.beginByReset(row, System.nanoTime()); // later, it would count as a new partition
             }
         }
     }

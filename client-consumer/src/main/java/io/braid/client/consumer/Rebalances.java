@@ -106,7 +106,7 @@ final class Rebalances implements GroupMember.Listener {
     }
 
     private boolean scans() {
-        return shared.get(fetcher -> !fetcher.scans().topics().isEmpty());
+        return shared.get(fetcher -> !fetcher.scans.topics().isEmpty());
     }
 
     /** Returns the partitions, or none if the assignment has been lost since. Requires the fetcher's lock. */

@@ -73,13 +73,12 @@ final class ResumePoints {
 
     private boolean isDue(Fetcher fetcher) {
         return stored.isDone()
-                && System.nanoTime() - takenNs
-                        >= INTERVAL_NS + INTERVAL_NS_PER_ENTRY * fetcher.scans().progressEntries();
+                && System.nanoTime() - takenNs >= INTERVAL_NS + INTERVAL_NS_PER_ENTRY * fetcher.scans.progressEntries();
     }
 
     private List<ScanCheckpoint> take(Fetcher fetcher) {
         takenNs = System.nanoTime();
-        return fetcher.scans().topics().stream()
+        return fetcher.scans.topics().stream()
                 .filter(topic -> topic.exclusive && topic.used)
                 .map(ScanCheckpoint::take)
                 .toList();
@@ -130,7 +129,7 @@ final class ResumePoints {
     }
 
     private CompletableFuture<Void> removeRewound(long deadlineNs) {
-        ScannedTopic topic = shared.get(fetcher -> fetcher.scans().topics().stream()
+        ScannedTopic topic = shared.get(fetcher -> fetcher.scans.topics().stream()
                 .filter(one -> one.rewound)
                 .findAny()
                 .orElse(null));

@@ -78,7 +78,7 @@ final class ScanCommits {
     }
 
     private long newEntries() {
-        return shared.get(fetcher -> fetcher.scans().progressEntries()) - entriesAfterCommit;
+        return shared.get(fetcher -> fetcher.scans.progressEntries()) - entriesAfterCommit;
     }
 
     // ---- positions
@@ -104,7 +104,7 @@ final class ScanCommits {
                     .whenComplete((nothing, failure) -> {
                         // Entries that no commit can remove, as with a manual assignment, must not make every commit
                         // urgent.
-                        long entries = shared.get(fetcher -> fetcher.scans().progressEntries());
+                        long entries = shared.get(fetcher -> fetcher.scans.progressEntries());
                         entriesAfterCommit = entries > ProgressTable.MANY_ENTRIES ? entries : 0;
                         running.decrementAndGet();
                     });
@@ -114,7 +114,7 @@ final class ScanCommits {
 
     private CompletableFuture<Void> commitPages(ScannedTopic topic, ProgressTable.Snapshot changed, boolean paced) {
         Matches names = topic.matches(Arrays.stream(changed.partitions));
-        Matches own = shared.get(fetcher -> fetcher.ids().forCommit(Map.of(topic.assigned.name, topic.assigned.id)));
+        Matches own = shared.get(fetcher -> fetcher.ids.forCommit(Map.of(topic.assigned.name, topic.assigned.id)));
         int last = Math.max(0, changed.size() - (paced ? PACED_PAGE : PAGE));
         long pacedUntilNs = System.nanoTime() + (paced ? PACED_NS : 0);
         return order.pipelined(
@@ -202,7 +202,7 @@ final class ScanCommits {
 
     /** Updates the resume points for a transaction. Blocks only if one of its offsets is lower than before. */
     void afterTake() {
-        if (shared.get(fetcher -> fetcher.scans().topics().stream().anyMatch(topic -> topic.rewound))) {
+        if (shared.get(fetcher -> fetcher.scans.topics().stream().anyMatch(topic -> topic.rewound))) {
             awaitOrAbort(order.exclusively(points::removeRewound), "the positions after a seek");
         }
         points.onTransaction();
@@ -224,7 +224,7 @@ final class ScanCommits {
     CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets) {
         starts.enable();
         starts.commit();
-        return shared.get(fetcher -> commit(fetcher.ids().resolve(offsets), fetcher.ids()));
+        return shared.get(fetcher -> commit(fetcher.ids.resolve(offsets), fetcher.ids));
     }
 
     private CompletableFuture<Void> commit(Map<TopicPartition, OffsetAndMetadata> offsets, TopicIds topicIds) {
@@ -300,9 +300,9 @@ final class ScanCommits {
     private void forEachScanned(
             Map<TopicPartition, OffsetAndMetadata> offsets, Map<String, Uuid> known, OffsetVisitor visitor) {
         shared.change(fetcher -> offsets.forEach((name, at) -> {
-            Scan scan = fetcher.scans().of(name);
-            fetcher.ids().restoreKey(name);
-            Uuid id = fetcher.ids().of(name.topic());
+            Scan scan = fetcher.scans.of(name);
+            fetcher.ids.restoreKey(name);
+            Uuid id = fetcher.ids.of(name.topic());
             if (scan != null && (id.equals(Uuid.ZERO_UUID) || id.equals(known.getOrDefault(name.topic(), id)))) {
                 visitor.visit(scan.topic, scan.topic.keyOf(name), at.offset());
             }

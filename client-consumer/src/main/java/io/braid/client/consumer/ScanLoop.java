@@ -45,16 +45,15 @@ final class ScanLoop {
     }
 
     private long pollScans(long nowNs) {
-        if (shared.get(fetcher -> fetcher.scans().topics().isEmpty())) {
+        if (shared.get(fetcher -> fetcher.scans.topics().isEmpty())) {
             return Long.MAX_VALUE;
         }
         shared.get(this::takeStarts).forEach(Runnable::run);
         if (parts.commits.scanned.isBehind()) {
             return parts.config.client().retryBackoff().toNanos();
         }
-        Collection<ScanFetches.Call> calls =
-                shared.get(fetcher -> fetcher.scanFetches().next(nowNs));
-        long backoffNs = shared.get(fetcher -> fetcher.scanFetches().backoffNs());
+        Collection<ScanFetches.Call> calls = shared.get(fetcher -> fetcher.scanFetches.next(nowNs));
+        long backoffNs = shared.get(fetcher -> fetcher.scanFetches.backoffNs());
         // A waiting request would keep a shard out for longer than its backoff.
         int waitMs =
                 (int) Math.min(parts.config.fetchMaxWait().toMillis(), TimeUnit.NANOSECONDS.toMillis(backoffNs) + 1);
@@ -78,7 +77,7 @@ final class ScanLoop {
 
     private List<Runnable> takeStarts(Fetcher fetcher) {
         List<Runnable> starts = new ArrayList<>();
-        for (ScannedTopic topic : fetcher.scans().topics()) {
+        for (ScannedTopic topic : fetcher.scans.topics()) {
             for (Scan scan : topic.scans) {
                 if (scan.starting || !topic.isRouted(scan.partitions)) {
                     continue;
@@ -108,7 +107,7 @@ final class ScanLoop {
         boolean atEnd = parts.config.reset().kind() == OffsetReset.Kind.LATEST;
         return loaded.thenAccept(response -> shared.change(fetcher -> {
             if (scan.stage == Scan.Stage.NEW) {
-                fetcher.scans().start(scan, response.points(), response.withOffsets(), atEnd, System.nanoTime());
+                fetcher.scans.start(scan, response.points(), response.withOffsets(), atEnd, System.nanoTime());
             }
         }));
     }
@@ -130,7 +129,7 @@ final class ScanLoop {
             } else {
                 RuntimeException reason = Failures.ofRequest(failure);
                 log.debug("cannot start scan topic={} cause={}", scan.topic.assigned.name, reason.toString());
-                shared.change(fetcher -> fetcher.scans().onFailure(scan, reason, System.nanoTime()));
+                shared.change(fetcher -> fetcher.scans.onFailure(scan, reason, System.nanoTime()));
                 parts.cluster.refresh();
             }
             continueAfter(failure == null ? 0 : startBackoff.nextNs(), fetcher -> scan.starting = false);
@@ -156,7 +155,7 @@ final class ScanLoop {
         ScanFetchRequest request = new ScanFetchRequest(
                 waitMs,
                 parts.config.fetchMinBytes(),
-                shared.get(fetcher -> fetcher.scanFetches().maxBytes()),
+                shared.get(fetcher -> fetcher.scanFetches.maxBytes()),
                 parts.config.readCommitted(),
                 selections);
         fetchLinks
@@ -177,12 +176,12 @@ final class ScanLoop {
                     if (failure != null) {
                         RuntimeException reason = Failures.ofRequest(failure);
                         log.debug("scan failed broker={} cause={}", call.broker(), reason.toString());
-                        shared.change(fetcher -> fetcher.scanFetches().onFailure(call, reason, System.nanoTime()));
+                        shared.change(fetcher -> fetcher.scanFetches.onFailure(call, reason, System.nanoTime()));
                         parts.cluster.refresh();
                     }
                     continueAfter(
                             failure != null ? 0 : TimeUnit.MILLISECONDS.toNanos(response.throttleTimeMs()),
-                            fetcher -> fetcher.scanFetches().onDone(call));
+                            fetcher -> fetcher.scanFetches.onDone(call));
                 });
     }
 
@@ -215,8 +214,8 @@ final class ScanLoop {
                     scan.topic.remember(partitions, committed);
                 }
             });
-            Map<Scan, RangeSet> needed = fetcher.scanFetches().unknownPositions(call, response);
-            stale[0] = needed.isEmpty() && fetcher.scanFetches().onResponse(call, response, System.nanoTime());
+            Map<Scan, RangeSet> needed = fetcher.scanFetches.unknownPositions(call, response);
+            stale[0] = needed.isEmpty() && fetcher.scanFetches.onResponse(call, response, System.nanoTime());
             return needed;
         });
         if (stale[0]) {

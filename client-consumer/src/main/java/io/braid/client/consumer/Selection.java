@@ -40,7 +40,7 @@ final class Selection {
         PartitionSet gone = parts.shared.get(fetcher -> {
             PartitionSet removed = fetcher.assignment().minus(wanted);
             fetcher.remove(removed, nowNs);
-            fetcher.scans().subscribed(false);
+            fetcher.scans.subscribed(false);
             fetcher.add(wanted, false, nowNs);
             return removed;
         });
@@ -62,7 +62,7 @@ final class Selection {
         GroupMember of = parts.member.orElseThrow();
         if (!subscribed) {
             assign(PartitionSet.EMPTY);
-            parts.shared.change(fetcher -> fetcher.scans().subscribed(true));
+            parts.shared.change(fetcher -> fetcher.scans.subscribed(true));
             subscribed = true;
         }
         unsubscribed = false;

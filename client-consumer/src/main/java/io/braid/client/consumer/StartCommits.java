@@ -96,7 +96,7 @@ final class StartCommits {
     }
 
     private Optional<Scan> pending(Fetcher fetcher) {
-        return fetcher.scans().topics().stream()
+        return fetcher.scans.topics().stream()
                 .flatMap(topic -> topic.scans.stream())
                 .filter(scan ->
                         scan.starts != null && scan.isLocated() && (scan.holds & AssignedPartition.HELD_BY_GROUP) == 0)
@@ -123,11 +123,11 @@ final class StartCommits {
 
     /** Returns the starts of a pattern or, after those, of fetched partitions, which an automatic commit would include anyway. */
     private Map<NamedPartition, Long> held(Fetcher fetcher) {
-        ScannedPattern pattern = fetcher.scans().pattern();
-        if (parts.autoCommit.enabled() || !fetcher.scans().isSubscribed()) {
-            fetcher.positions().heldStarts.clear();
+        ScannedPattern pattern = fetcher.scans.pattern();
+        if (parts.autoCommit.enabled() || !fetcher.scans.isSubscribed()) {
+            fetcher.positions.heldStarts.clear();
         }
-        return pattern == null || pattern.heldStarts.isEmpty() ? fetcher.positions().heldStarts : pattern.heldStarts;
+        return pattern == null || pattern.heldStarts.isEmpty() ? fetcher.positions.heldStarts : pattern.heldStarts;
     }
 
     private CompletableFuture<Void> commitHeld() {
@@ -147,21 +147,21 @@ final class StartCommits {
                                 offsets.put(name, new OffsetAndMetadata(held.get(named)));
                             }
                         }
-                        return fetcher.ids().forCommit(fetcher.ids().of(offsets.keySet()));
+                        return fetcher.ids.forCommit(fetcher.ids.of(offsets.keySet()));
                     });
                     return member.commit(offsets, ids);
                 })
                 .thenRun(() -> shared.change(fetcher -> {
                     page.forEach(held::remove);
-                    if (fetcher.scans().pattern() != null) {
-                        offsets.forEach((name, at) -> fetcher.scans().pattern().onStartCommitted(name, at.offset()));
+                    if (fetcher.scans.pattern() != null) {
+                        offsets.forEach((name, at) -> fetcher.scans.pattern().onStartCommitted(name, at.offset()));
                     }
                 }));
     }
 
     private static boolean isAssigned(Fetcher fetcher, TopicPartition name, Uuid topicId) {
-        return fetcher.ids().of(name.topic()).equals(topicId)
-                && (fetcher.scans().of(name) != null
+        return fetcher.ids.of(name.topic()).equals(topicId)
+                && (fetcher.scans.of(name) != null
                         || !fetcher.find(PartitionSet.of(name)).isEmpty());
     }
 

@@ -63,7 +63,7 @@ final class TopicSurvey extends ScanSurvey {
         parts.shared.change(fetcher -> {
             if (scan.stage == Scan.Stage.RUNNING) {
                 response.ends().forEach(end -> scan.starts.set(end.partition(), end.offset()));
-                fetcher.scans().rows.detach(scan, response.invalid().stream(), System.nanoTime());
+                fetcher.scans.rows.detach(scan, response.invalid().stream(), System.nanoTime());
             }
         });
     }
@@ -78,7 +78,7 @@ final class TopicSurvey extends ScanSurvey {
                         check(response.error());
                         ScanFetchResponse.Result result = response.results().get(0);
                         check(result.error());
-                        parts.shared.change(fetcher -> start(fetcher.scans(), leader, result));
+                        parts.shared.change(fetcher -> start(fetcher.scans, leader, result));
                     });
         });
     }

@@ -49,7 +49,7 @@ final class TopicsInUse {
     }
 
     private boolean isAnother(TopicRoute route) {
-        Uuid assigned = shared.get(fetcher -> fetcher.ids().of(route.name()));
+        Uuid assigned = shared.get(fetcher -> fetcher.ids.of(route.name()));
         return !assigned.equals(Uuid.ZERO_UUID) && !assigned.equals(route.id());
     }
 

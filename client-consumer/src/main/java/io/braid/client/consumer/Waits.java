@@ -26,7 +26,7 @@ record Waits(ConsumerParts parts) {
     void seeks() {
         long endNs = System.nanoTime() + limit().toNanos();
         long seen = parts.shared.signals();
-        while (parts.shared.get(fetcher -> fetcher.positions().isSeeking())) {
+        while (parts.shared.get(fetcher -> fetcher.positions.isSeeking())) {
             if (!awaitSignal(seen, endNs)) {
                 throw new TimeoutException("the target of a seek is not known after " + limit().toMillis()
                         + " ms, so it was not committed; commit again");

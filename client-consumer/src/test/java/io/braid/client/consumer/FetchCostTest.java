@@ -26,8 +26,8 @@ class FetchCostTest {
             Integer.MAX_VALUE);
 
     private FetchSession.Call next() {
-        assertThat(fetcher.sessions().sendable(0)).hasSize(1);
-        return fetcher.sessions().next(fetcher.sessions().sendable(0).get(0), VERSION);
+        assertThat(fetcher.sessions.sendable(0)).hasSize(1);
+        return fetcher.sessions.next(fetcher.sessions.sendable(0).get(0), VERSION);
     }
 
     private static int bytes(FetchRequestData request) {
@@ -63,8 +63,8 @@ class FetchCostTest {
         log.append(new Random(1));
         fetcher.onRouting(Tables.of("t", Tables.ID, 1, new int[PARTITIONS]), 0);
         fetcher.add(PartitionSet.range("t", Uuid.ZERO_UUID, 0, PARTITIONS), false, 0);
-        for (AssignedPartition partition : fetcher.positions().takeUnsettled(Stage.NEEDS_OFFSET)) {
-            fetcher.lookups().onOffset(partition, partition.lookups, 0, -1, 0);
+        for (AssignedPartition partition : fetcher.positions.takeUnsettled(Stage.NEEDS_OFFSET)) {
+            fetcher.lookups.onOffset(partition, partition.lookups, 0, -1, 0);
         }
 
         FetchSession.Call first = next();
@@ -95,8 +95,8 @@ class FetchCostTest {
     void pausedPartitionIsListedOnce() {
         fetcher.onRouting(Tables.of("t", Tables.ID, 1, new int[PARTITIONS]), 0);
         fetcher.add(PartitionSet.range("t", Uuid.ZERO_UUID, 0, PARTITIONS), false, 0);
-        for (AssignedPartition partition : fetcher.positions().takeUnsettled(Stage.NEEDS_OFFSET)) {
-            fetcher.lookups().onOffset(partition, partition.lookups, 0, -1, 0);
+        for (AssignedPartition partition : fetcher.positions.takeUnsettled(Stage.NEEDS_OFFSET)) {
+            fetcher.lookups.onOffset(partition, partition.lookups, 0, -1, 0);
         }
         fetcher.onResponse(next(), emptyResponse(), new Frame(0, () -> {}), 0);
         fetcher.pause(fetcher.get(new TopicPartition("t", 77)), true, 0);

@@ -93,8 +93,8 @@ class FetcherPropertyTest {
         }
 
         void send() {
-            for (FetchSession session : fetcher.sessions().sendable(nowNs)) {
-                FetchSession.Call call = fetcher.sessions().next(session, (short) 17);
+            for (FetchSession session : fetcher.sessions.sendable(nowNs)) {
+                FetchSession.Call call = fetcher.sessions.next(session, (short) 17);
                 inFlight.add(call);
                 if (random.nextInt(12) != 0) { // otherwise the request is lost
                     responses.put(call, brokers.get(session.broker).respond(call.request()));
@@ -109,7 +109,7 @@ class FetcherPropertyTest {
             FetchSession.Call call = inFlight.remove(random.nextInt(inFlight.size()));
             FetchResponseData response = responses.remove(call);
             if (response == null || random.nextInt(12) == 0) {
-                fetcher.sessions().onLost(call, nowNs);
+                fetcher.sessions.onLost(call, nowNs);
                 return;
             }
             int bytes = response.responses().stream()
@@ -160,7 +160,7 @@ class FetcherPropertyTest {
 
         void lookUp() {
             for (Stage stage : List.of(Stage.NEEDS_OFFSET, Stage.NEEDS_VALIDATION)) {
-                for (AssignedPartition partition : fetcher.positions().takeUnsettled(stage)) {
+                for (AssignedPartition partition : fetcher.positions.takeUnsettled(stage)) {
                     lookups.add(lookup(stage, partition, partition.lookups));
                 }
             }
@@ -172,7 +172,7 @@ class FetcherPropertyTest {
         /** Returns the delayed completion of a lookup: either the result as of now, or a failure. */
         Runnable lookup(Stage stage, AssignedPartition partition, int number) {
             SimulatedLog log = logs.get(partition.partition);
-            LookupResponseHandler to = fetcher.lookups();
+            LookupResponseHandler to = fetcher.lookups;
             int outcome = random.nextInt(8);
             if (outcome == 0) {
                 return () -> to.onUnreachable(partition, number, nowNs);
@@ -213,7 +213,7 @@ class FetcherPropertyTest {
                         int keep = random.nextInt(offsets.size());
                         long offset = offsets.get(keep);
                         offsets.subList(keep, offsets.size()).clear();
-                        fetcher.positions().seek(partition, offset, -1, nowNs);
+                        fetcher.positions.seek(partition, offset, -1, nowNs);
                     }
                 }
             }

@@ -36,13 +36,13 @@ class LookupResponseHandlerTest {
 
     /** Returns the serial number of the partition's lookup. */
     private int request(Stage stage) {
-        assertThat(fetcher.positions().takeUnsettled(stage)).containsExactly(partition);
+        assertThat(fetcher.positions.takeUnsettled(stage)).containsExactly(partition);
         return partition.lookups;
     }
 
     private void fetch(SimulatedLog log) {
-        FetchSession session = fetcher.sessions().sendable(0).get(0);
-        FetchSession.Call call = fetcher.sessions().next(session, (short) 17);
+        FetchSession session = fetcher.sessions.sendable(0).get(0);
+        FetchSession.Call call = fetcher.sessions.next(session, (short) 17);
         FetchableTopicResponse topic = new FetchableTopicResponse().setTopicId(Tables.ID);
         topic.partitions()
                 .add(new PartitionData()
@@ -55,15 +55,15 @@ class LookupResponseHandlerTest {
 
     @Test
     void responseFromFormerLeaderDoesNotValidatePosition() {
-        fetcher.positions().seek(partition, 5, 0, 0);
+        fetcher.positions.seek(partition, 5, 0, 0);
         int former = request(Stage.NEEDS_VALIDATION);
         lead(2, 2);
         int next = request(Stage.NEEDS_VALIDATION);
 
-        fetcher.lookups().onEpochEnd(partition, former, 0, 100, 0);
+        fetcher.lookups.onEpochEnd(partition, former, 0, 100, 0);
         assertThat(partition.stage).isEqualTo(Stage.NEEDS_VALIDATION);
 
-        fetcher.lookups().onEpochEnd(partition, next, 0, 3, 0);
+        fetcher.lookups.onEpochEnd(partition, next, 0, 3, 0);
         assertThat(partition.position).as("the new leader's log was truncated").isEqualTo(3);
     }
 
@@ -72,7 +72,7 @@ class LookupResponseHandlerTest {
     void positionWithoutEpochIsNotValidatedAfterFetchedDataIsDiscarded() {
         SimulatedLog log = new SimulatedLog();
         log.append(new Random(1));
-        fetcher.positions().seek(partition, 0, AssignedPartition.NO_EPOCH, 0);
+        fetcher.positions.seek(partition, 0, AssignedPartition.NO_EPOCH, 0);
         fetch(log);
         lead(2, 2);
         assertThat(partition.stage).isEqualTo(Stage.NEEDS_VALIDATION);
@@ -80,21 +80,21 @@ class LookupResponseHandlerTest {
         fetcher.pause(partition, true, 0);
         fetcher.pause(partition, false, 0);
 
-        assertThat(fetcher.positions().unsettled()).isFalse();
+        assertThat(fetcher.positions.unsettled()).isFalse();
         assertThat(partition.fetchOffset).isZero();
-        assertThat(fetcher.sessions().sendable(0)).extracting(s -> s.broker).containsExactly(2);
+        assertThat(fetcher.sessions.sendable(0)).extracting(s -> s.broker).containsExactly(2);
     }
 
     @Test
     void failedLookupDoesNotReplaceTheErrorThatStoppedThePartition() {
-        fetcher.positions().seek(partition, 5, 0, 0);
+        fetcher.positions.seek(partition, 5, 0, 0);
         int lookup = request(Stage.NEEDS_VALIDATION);
         RuntimeException reason = new UnreadableRecordException(AT, 5, 6, "damaged", null);
-        fetcher.positions().fail(partition, reason, 0);
+        fetcher.positions.fail(partition, reason, 0);
 
-        fetcher.lookups().onLookupFailed(partition, lookup, new TopicAuthorizationException("t"), 0);
+        fetcher.lookups.onLookupFailed(partition, lookup, new TopicAuthorizationException("t"), 0);
 
         assertThat(fetcher.failure()).isSameAs(reason);
-        assertThat(fetcher.positions().unsettled()).isFalse();
+        assertThat(fetcher.positions.unsettled()).isFalse();
     }
 }

@@ -55,13 +55,13 @@ class ScanPropertyTest {
             brokers = IntStream.range(0, 2)
                     .mapToObj(id -> new SimulatedBroker(id, Tables.ID, shards.logs, random))
                     .toList();
-            fetcher.scans().subscribed(true);
+            fetcher.scans.subscribed(true);
             fetcher.onRouting(shards.routing(), nowNs);
             assign(SimulatedShards.ALL);
         }
 
         ScannedTopic topic() {
-            return fetcher.scans().topics().iterator().next();
+            return fetcher.scans.topics().iterator().next();
         }
 
         void assign(RangeSet partitions) {
@@ -70,13 +70,12 @@ class ScanPropertyTest {
                     .forEach(p -> positions[p] = committed
                             .getOrDefault(topic().name(p), new OffsetAndMetadata(0))
                             .offset());
-            fetcher.scans()
-                    .start(
-                            topic().scanOf(partitions.first()),
-                            cut(partitions),
-                            RangeSet.of(committed.keySet().stream().mapToInt(TopicPartition::partition)),
-                            false,
-                            nowNs);
+            fetcher.scans.start(
+                    topic().scanOf(partitions.first()),
+                    cut(partitions),
+                    RangeSet.of(committed.keySet().stream().mapToInt(TopicPartition::partition)),
+                    false,
+                    nowNs);
             // A survey may return any position that is early enough.
             topic().scans
                     .forEach(scan -> scan.cursors.forEach((shard, cursor) ->
@@ -116,7 +115,7 @@ class ScanPropertyTest {
                 case 1, 2, 3 -> fetcher.resume(name, nowNs);
                 case 4 -> {
                     positions[p] = random.nextLong(shards.logs.get(p).end() + 1);
-                    fetcher.positions().seek(fetcher.detach(name, nowNs), positions[p], -1, nowNs);
+                    fetcher.positions.seek(fetcher.detach(name, nowNs), positions[p], -1, nowNs);
                 }
                 case 5 -> fetcher.position(name, nowNs);
                 case 6 -> shards.elect(p % SimulatedShards.SHARDS, random.nextInt(2));
@@ -149,18 +148,18 @@ class ScanPropertyTest {
         }
 
         void send() {
-            for (ScanFetches.Call call : fetcher.scanFetches().next(nowNs)) {
+            for (ScanFetches.Call call : fetcher.scanFetches.next(nowNs)) {
                 ScanFetchResponse response = shards.respond(call);
                 inFlight.add(() -> {
-                    fetcher.scanFetches()
+                    fetcher.scanFetches
                             .unknownPositions(call, response)
                             .forEach((scan, unknown) -> scan.topic.remember(unknown, committed));
-                    fetcher.scanFetches().onResponse(call, response, nowNs);
-                    fetcher.scanFetches().onDone(call);
+                    fetcher.scanFetches.onResponse(call, response, nowNs);
+                    fetcher.scanFetches.onDone(call);
                 });
             }
-            for (FetchSession session : fetcher.sessions().sendable(nowNs)) {
-                FetchSession.Call call = fetcher.sessions().next(session, (short) 17);
+            for (FetchSession session : fetcher.sessions.sendable(nowNs)) {
+                FetchSession.Call call = fetcher.sessions.next(session, (short) 17);
                 FetchResponseData response = brokers.get(session.broker).respond(call.request());
                 int bytes = response.responses().stream()
                         .flatMap(topic -> topic.partitions().stream())
@@ -169,7 +168,7 @@ class ScanPropertyTest {
                 inFlight.add(() -> fetcher.onResponse(call, response, new Frame(bytes, () -> {}), nowNs));
             }
             for (Stage stage : List.of(Stage.NEEDS_COMMITTED, Stage.NEEDS_OFFSET, Stage.NEEDS_VALIDATION)) {
-                fetcher.positions().takeUnsettled(stage).forEach(row -> inFlight.add(lookup(row, row.lookups)));
+                fetcher.positions.takeUnsettled(stage).forEach(row -> inFlight.add(lookup(row, row.lookups)));
             }
         }
 
@@ -177,16 +176,11 @@ class ScanPropertyTest {
             OffsetAndMetadata at = committed.get(row.name);
             return switch (row.stage) {
                 case NEEDS_COMMITTED ->
-                    () -> fetcher.lookups().onCommitted(row, serial, at == null ? -1 : at.offset(), -1, nowNs);
-                case NEEDS_OFFSET -> () -> fetcher.lookups().onOffset(row, serial, 0, -1, nowNs);
+                    () -> fetcher.lookups.onCommitted(row, serial, at == null ? -1 : at.offset(), -1, nowNs);
+                case NEEDS_OFFSET -> () -> fetcher.lookups.onOffset(row, serial, 0, -1, nowNs);
                 default ->
-                    () -> fetcher.lookups()
-                            .onEpochEnd(
-                                    row,
-                                    serial,
-                                    0,
-                                    shards.logs.get(row.partition).end(),
-                                    nowNs);
+                    () -> fetcher.lookups.onEpochEnd(
+                            row, serial, 0, shards.logs.get(row.partition).end(), nowNs);
             };
         }
 
@@ -292,7 +286,7 @@ class ScanPropertyTest {
         world.send();
         world.inFlight.forEach(Runnable::run);
 
-        assertThat(world.fetcher.positions().takeUnsettled(Stage.NEEDS_VALIDATION))
+        assertThat(world.fetcher.positions.takeUnsettled(Stage.NEEDS_VALIDATION))
                 .extracting(row -> row.position)
                 .containsExactly(100L);
     }

@@ -17,7 +17,6 @@ final class Lane {
     Batch oldestOpen; // head of the list of open batches, oldest first
     Batch newestOpen;
     int openBytes;
-    int openCount;
     int requestsInFlight;
     long mutedUntilNs; // the end of the broker's throttle time
     boolean muted;
@@ -27,31 +26,29 @@ final class Lane {
     }
 
     void addOpen(Batch batch) {
-        batch.previousOpen = newestOpen;
-        if (newestOpen == null) {
-            oldestOpen = batch;
-        } else {
-            newestOpen.nextOpen = batch;
-        }
-        newestOpen = batch;
-        openCount++;
+        link(newestOpen, batch);
+        link(batch, null);
     }
 
     void removeOpen(Batch batch) {
-        if (batch.previousOpen == null) {
-            oldestOpen = batch.nextOpen;
-        } else {
-            batch.previousOpen.nextOpen = batch.nextOpen;
-        }
-        if (batch.nextOpen == null) {
-            newestOpen = batch.previousOpen;
-        } else {
-            batch.nextOpen.previousOpen = batch.previousOpen;
-        }
+        link(batch.previousOpen, batch.nextOpen);
         batch.previousOpen = null;
         batch.nextOpen = null;
-        openCount--;
         openBytes -= batch.bytes;
+    }
+
+    /** Makes two open batches neighbors. Null represents an end of the list. */
+    private void link(Batch before, Batch after) {
+        if (before == null) {
+            oldestOpen = after;
+        } else {
+            before.nextOpen = after;
+        }
+        if (after == null) {
+            newestOpen = before;
+        } else {
+            after.previousOpen = before;
+        }
     }
 
     boolean hasWork() {

@@ -90,31 +90,29 @@ final class PartitionState {
 
     /** Removes a batch from the queue or the retry list. */
     void remove(Batch batch) {
-        Batch before = null;
-        for (Batch b = head; b != null; before = b, b = b.next) {
-            if (b == batch) {
-                if (before == null) {
-                    head = b.next;
-                } else {
-                    before.next = b.next;
-                }
-                tail = tail == b ? before : tail;
-                b.next = null;
-                return;
+        head = without(head, batch);
+        retries = without(retries, batch);
+        tail = tail == batch ? last(head) : tail;
+        batch.next = null;
+    }
+
+    /** Unlinks a batch from a list if it is there, and returns the list's first batch. */
+    private static Batch without(Batch first, Batch removed) {
+        for (Batch b = first; b != null && b != removed; b = b.next) {
+            if (b.next == removed) {
+                b.next = removed.next;
+                return first;
             }
         }
-        before = null;
-        for (Batch b = retries; b != null; before = b, b = b.next) {
-            if (b == batch) {
-                if (before == null) {
-                    retries = b.next;
-                } else {
-                    before.next = b.next;
-                }
-                b.next = null;
-                return;
-            }
+        return first == removed ? removed.next : first;
+    }
+
+    private static Batch last(Batch first) {
+        Batch last = first;
+        while (last != null && last.next != null) {
+            last = last.next;
         }
+        return last;
     }
 
     /** Inserts a batch into the retry list in sequence order. */
@@ -138,10 +136,7 @@ final class PartitionState {
         if (retries == null) {
             return;
         }
-        Batch last = retries;
-        while (last.next != null) {
-            last = last.next;
-        }
+        Batch last = last(retries);
         last.next = head;
         tail = head == null ? last : tail;
         head = retries;

@@ -1,6 +1,7 @@
 package io.braid.client.producer;
 
 import io.braid.client.ClusterClient;
+import io.braid.client.network.Futures;
 import io.braid.client.routing.RoutingTable;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.keys.KeyCondition;
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.slf4j.Logger;
@@ -292,18 +294,14 @@ public final class Producer<K, V> implements AutoCloseable {
                 given.stream().map(interceptors::onSend).toList();
         CompletableFuture<KeyAppendResult> outcome = new CompletableFuture<>();
         CompletableFuture<KeyAppendResult> result = new CompletableFuture<>();
-        outcome.whenComplete((written, failure) -> {
+        CompletableFuture<KeyAppendResult> intercepted = outcome.whenComplete((written, failure) -> {
             for (int i = 0; i < records.size(); i++) {
                 interceptors
                         .before((metadata, cause) -> {}, records.get(i))
                         .onCompletion(failure == null ? written.records().get(i) : null, (Exception) failure);
             }
-            if (failure == null) {
-                result.complete(written);
-            } else {
-                result.completeExceptionally(failure);
-            }
         });
+        Futures.forward(intercepted, result);
         try {
             KeyBatch batch = KeyBatch.of(records, encoder, config.compression());
             topics.get(
@@ -380,8 +378,10 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         encoder.checkSize(bytes);
         conditions.check(maxBlockNs);
-        if (shared.appendAt(end, appends, 0, () -> {}) == Accumulator.Appended.NO_MEMORY) {
-            awaitMemory((maxWaitNs, wake) -> shared.appendAt(end, appends, maxWaitNs, wake));
+        Function<Accumulator, Accumulator.Appended> attempt =
+                accumulator -> accumulator.appendAt(end, appends, SharedAccumulator.CLOCK);
+        if (shared.whenThereIsMemory(attempt, 0, () -> {}) == Accumulator.Appended.NO_MEMORY) {
+            awaitMemory(attempt);
         }
         sender.wake();
     }
@@ -415,25 +415,20 @@ public final class Producer<K, V> implements AutoCloseable {
         Accumulator.Appended appended =
                 shared.append(topic, partition, timestamp, key, value, record.headers(), listener);
         if (appended == Accumulator.Appended.NO_MEMORY) {
-            SharedAccumulator.Append waiting =
-                    new SharedAccumulator.Append(topic, partition, timestamp, key, value, record.headers(), listener);
-            appended = awaitMemory((maxWaitNs, wake) -> shared.append(waiting, maxWaitNs, wake));
+            appended = awaitMemory(accumulator -> accumulator.append(
+                    topic, partition, timestamp, key, value, record.headers(), listener, SharedAccumulator.CLOCK));
         }
         if (appended == Accumulator.Appended.SEND) {
             sender.wake();
         }
     }
 
-    /** An append that waits up to the given time for memory, and wakes the sender so that it frees some. */
-    @FunctionalInterface
-    private interface WaitingAppend {
-        Accumulator.Appended run(long maxWaitNs, Runnable wake) throws InterruptedException;
-    }
-
-    private Accumulator.Appended awaitMemory(WaitingAppend append) throws InterruptedException {
+    private Accumulator.Appended awaitMemory(Function<Accumulator, Accumulator.Appended> attempt)
+            throws InterruptedException {
         long startNs = System.nanoTime();
-        boolean mayWait = !cluster.eventLoop().inEventLoop();
-        Accumulator.Appended appended = append.run(mayWait ? config.maxBlock().toNanos() : 0, this::onNoMemory);
+        long maxWaitNs =
+                cluster.eventLoop().inEventLoop() ? 0 : config.maxBlock().toNanos();
+        Accumulator.Appended appended = shared.whenThereIsMemory(attempt, maxWaitNs, this::onNoMemory);
         metrics.onBlocked(System.nanoTime() - startNs);
         if (appended == Accumulator.Appended.NO_MEMORY) {
             throw new BufferFullException("no buffer memory became available within " + config.maxBlock()

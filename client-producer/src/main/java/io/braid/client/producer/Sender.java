@@ -11,7 +11,6 @@ import io.braid.protocol.MetadataVersionTag;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.errors.InvalidMetadataException;
@@ -55,20 +53,11 @@ final class Sender implements ClusterClient.Listener {
     private final TopicRoutes routes;
     private final StalledRequests stalls;
     private final Backoff identityBackoff;
-    private final Map<Lane, ArrayDeque<PendingCompression>> packing = new HashMap<>();
+    /** The last compressed request of each broker, which completes once it is sent. */
+    private final Map<Integer, CompletableFuture<Void>> compressions = new HashMap<>();
+
     private boolean producerIdRequested;
     private boolean closed;
-
-    /** The batches of one request during compression. Requests are sent in the order in which they were drained. */
-    private static final class PendingCompression {
-        final List<Batch> batches;
-        boolean done;
-        RuntimeException failure; // null unless compression failed
-
-        PendingCompression(List<Batch> batches) {
-            this.batches = batches;
-        }
-    }
 
     Sender(
             ClusterClient cluster,
@@ -151,36 +140,30 @@ final class Sender implements ClusterClient.Listener {
         return Long.MAX_VALUE;
     }
 
+    /** Compresses requests concurrently, but sends them in the order in which they were drained. */
     private void compress(Lane lane, List<Batch> batches) {
-        PendingCompression one = new PendingCompression(batches);
-        packing.computeIfAbsent(lane, l -> new ArrayDeque<>()).add(one);
-        CompressionPool.execute(() -> {
-            try {
-                batches.forEach(batch -> BatchWriter.compress(batch, config.compression()));
-            } catch (RuntimeException | LinkageError e) { // the codec's library may be missing
-                one.failure = new ApiException("cannot compress with " + config.compression(), e);
-            }
-            try {
-                eventLoop.execute(() -> onCompressed(lane, one));
-            } catch (RejectedExecutionException e) {
-                log.trace("closed", e);
-            }
-        });
+        CompletableFuture<Void> compressed = CompletableFuture.runAsync(
+                () -> batches.forEach(batch -> BatchWriter.compress(batch, config.compression())),
+                CompressionPool::execute);
+        CompletableFuture<Void> previous =
+                compressions.getOrDefault(lane.broker, CompletableFuture.completedFuture(null));
+        compressions.put(
+                lane.broker,
+                previous.exceptionally(handled -> null)
+                        .thenCompose(sent -> compressed)
+                        .whenCompleteAsync((nothing, failure) -> onCompressed(lane, batches, failure), eventLoop));
     }
 
-    private void onCompressed(Lane lane, PendingCompression one) {
-        one.done = true;
-        ArrayDeque<PendingCompression> queue = packing.get(lane);
-        while (!queue.isEmpty() && queue.peek().done) {
-            PendingCompression next = queue.remove();
-            if (next.failure == null && !closed) {
-                send(lane, next.batches);
-            } else {
-                failUnsendable(lane, next.batches, next.failure == null ? Outcomes.closed() : next.failure);
-            }
-        }
-        if (queue.isEmpty()) {
-            packing.remove(lane);
+    private void onCompressed(Lane lane, List<Batch> batches, Throwable failure) {
+        if (failure != null) { // the codec's library may be missing
+            failUnsendable(
+                    lane,
+                    batches,
+                    new ApiException("cannot compress with " + config.compression(), Failures.cause(failure)));
+        } else if (closed) {
+            failUnsendable(lane, batches, Outcomes.closed());
+        } else {
+            send(lane, batches);
         }
     }
 

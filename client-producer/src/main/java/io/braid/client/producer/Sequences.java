@@ -24,13 +24,9 @@ final class Sequences {
             pages = Arrays.copyOf(pages, Math.max(page + 1, Math.min(pages.length * 2, Integer.MAX_VALUE / PAGE)));
         }
         int index = partition % PAGE;
-        int length = pages[page] == null ? 0 : pages[page].length;
-        if (index >= length) {
-            int[] grown = new int[Math.min(PAGE, Math.max(index + 1, 2 * length))];
-            if (length > 0) {
-                System.arraycopy(pages[page], 0, grown, 0, length);
-            }
-            pages[page] = grown;
+        int[] known = pages[page] == null ? new int[0] : pages[page];
+        if (index >= known.length) {
+            pages[page] = Arrays.copyOf(known, Math.min(PAGE, Math.max(index + 1, 2 * known.length)));
         }
         pages[page][index] = sequence;
     }

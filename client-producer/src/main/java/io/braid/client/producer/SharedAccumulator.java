@@ -7,7 +7,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -15,7 +14,7 @@ import org.apache.kafka.common.TopicPartition;
  * record is copied or a request is assembled, and threads wait for memory on the lock's condition. Thread-safe.
  */
 final class SharedAccumulator {
-    private static final LongSupplier CLOCK = System::nanoTime;
+    static final LongSupplier CLOCK = System::nanoTime;
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -27,7 +26,7 @@ final class SharedAccumulator {
 
     // ---- sending threads
 
-    /** A record to append. Never compared for equality. */
+    /** A record of a conditional append. Never compared for equality. */
     @SuppressWarnings("ArrayRecordComponent")
     record Append(
             TopicState topic,
@@ -70,41 +69,21 @@ final class SharedAccumulator {
     }
 
     /**
-     * Like {@link #append}, but waits up to {@code maxWaitNs} for memory.
+     * Repeats an append for up to {@code maxWaitNs} until there is memory for it.
      *
      * @param wake called while memory is exhausted, to wake the sender; must not block
      * @throws InterruptedException if the thread is interrupted, in which case nothing was appended
      */
-    Accumulator.Appended append(Append record, long maxWaitNs, Runnable wake) throws InterruptedException {
-        return whenThereIsMemory(
-                () -> accumulator.append(
-                        record.topic(),
-                        record.partition(),
-                        record.timestamp(),
-                        record.key(),
-                        record.value(),
-                        record.headers(),
-                        record.listener(),
-                        CLOCK),
-                maxWaitNs,
-                wake);
-    }
-
-    /** Like {@link #append(Append, long, Runnable)}, but for a conditional append; see {@link Accumulator#appendAt}. */
-    Accumulator.Appended appendAt(long end, List<Append> records, long maxWaitNs, Runnable wake)
+    Accumulator.Appended whenThereIsMemory(
+            Function<Accumulator, Accumulator.Appended> attempt, long maxWaitNs, Runnable wake)
             throws InterruptedException {
-        return whenThereIsMemory(() -> accumulator.appendAt(end, records, CLOCK), maxWaitNs, wake);
-    }
-
-    private Accumulator.Appended whenThereIsMemory(
-            Supplier<Accumulator.Appended> attempt, long maxWaitNs, Runnable wake) throws InterruptedException {
         long leftNs = maxWaitNs;
         lock.lockInterruptibly();
         try {
             accumulator.waiting(1);
             try {
                 while (true) {
-                    Accumulator.Appended appended = attempt.get();
+                    Accumulator.Appended appended = attempt.apply(accumulator);
                     if (appended != Accumulator.Appended.NO_MEMORY) {
                         return Accumulator.Appended.SEND;
                     }

@@ -4,9 +4,8 @@ import io.braid.client.ClusterClient;
 import io.braid.client.network.Alarm;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.routing.RoutingTable;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import org.agrona.collections.Int2IntCounterMap;
 
 /**
  * Looks for new leaders while a broker does not respond. The metadata watch may be connected to the same silent machine, and
@@ -20,15 +19,11 @@ final class StalledRequests {
 
     private final ClusterClient cluster;
     private final Alarm alarm;
-    private final Map<Integer, Requests> byBroker = new HashMap<>();
+    private final Int2IntCounterMap byBroker = new Int2IntCounterMap(0);
     private long progressNs;
     private int inFlight;
     private int queries;
     private boolean armed;
-
-    private static final class Requests {
-        int inFlight;
-    }
 
     StalledRequests(ClusterClient cluster) {
         this.cluster = cluster;
@@ -36,7 +31,7 @@ final class StalledRequests {
     }
 
     void onSent(int broker, long nowNs) {
-        byBroker.computeIfAbsent(broker, id -> new Requests()).inFlight++;
+        byBroker.incrementAndGet(broker);
         if (inFlight++ == 0) {
             progressNs = nowNs;
         }
@@ -48,7 +43,7 @@ final class StalledRequests {
 
     /** Any broker's response counts as progress, because it carries the metadata version. */
     void onCompleted(int broker, long nowNs) {
-        byBroker.get(broker).inFlight--;
+        byBroker.decrementAndGet(broker);
         inFlight--;
         progressNs = nowNs;
     }
@@ -69,7 +64,7 @@ final class StalledRequests {
     private void queryIdleBroker(long nowNs) {
         RoutingTable table = cluster.routing();
         List<Integer> idle = table.brokers().keySet().stream()
-                .filter(id -> !byBroker.containsKey(id) || byBroker.get(id).inFlight == 0)
+                .filter(id -> byBroker.get(id) == 0)
                 .sorted()
                 .toList();
         if (!idle.isEmpty()) {

@@ -36,8 +36,8 @@ class SharedAccumulatorTest {
         CompletableFuture<Accumulator.Appended> appended = new CompletableFuture<>();
         Thread sender = new Thread(() -> {
             try {
-                appended.complete(shared.append(
-                        new SharedAccumulator.Append(topic, 0, 1, null, VALUE, List.of(), null),
+                appended.complete(shared.whenThereIsMemory(
+                        accumulator -> accumulator.append(topic, 0, 1, null, VALUE, List.of(), null, System::nanoTime),
                         TimeUnit.HOURS.toNanos(1),
                         () -> {
                             wakes.incrementAndGet();

@@ -60,12 +60,11 @@ final class CommitQueue {
         this.backoff = backoff;
     }
 
-    /** Queues a commit after all earlier ones. */
-    Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, long deadlineNs) {
-        return add(offsets, Matches.NONE, topic -> null, deadlineNs);
-    }
-
-    /** @param routed returns the current id of a topic that is not named, or null. Retries keep that id */
+    /**
+     * Queues a commit after all earlier ones.
+     *
+     * @param routed returns the current id of a topic that is not named, or null. Retries keep that id
+     */
     Commit add(
             Map<TopicPartition, OffsetAndMetadata> offsets,
             Matches named,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
+import io.braid.protocol.scan.Matches;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,12 +36,16 @@ class CommitQueueTest {
         queue.onOutcomes(outcomes, true, 0);
     }
 
+    private Commit add(Map<TopicPartition, OffsetAndMetadata> offsets, long deadlineNs) {
+        return queue.add(offsets, Matches.NONE, topic -> null, deadlineNs);
+    }
+
     @Test
     void sendsOneRequestAtATimeAndMergesWaitingCommits() {
-        Commit first = queue.add(at(A, 1), LATER);
+        Commit first = add(at(A, 1), LATER);
         assertThat(queue.next(0)).isEqualTo(at(A, 1));
-        Commit second = queue.add(at(A, 2), LATER);
-        Commit third = queue.add(Map.of(A, new OffsetAndMetadata(3), B, new OffsetAndMetadata(9)), LATER);
+        Commit second = add(at(A, 2), LATER);
+        Commit third = add(Map.of(A, new OffsetAndMetadata(3), B, new OffsetAndMetadata(9)), LATER);
 
         assertThat(queue.next(0)).as("while a request is in flight").isEmpty();
         respond(Map.of(A, Errors.NONE));
@@ -54,9 +59,9 @@ class CommitQueueTest {
 
     @Test
     void retryNeverOverwritesLaterCommit() {
-        Commit first = queue.add(at(A, 1), LATER);
+        Commit first = add(at(A, 1), LATER);
         queue.next(0);
-        Commit second = queue.add(at(A, 2), LATER);
+        Commit second = add(at(A, 2), LATER);
         queue.onNoResponse(0);
 
         assertThat(queue.next(0)).as("during the backoff").isEmpty();
@@ -80,7 +85,7 @@ class CommitQueueTest {
                 "ILLEGAL_GENERATION"
             })
     void retriableErrorIsRetried(Errors error) {
-        Commit commit = queue.add(at(A, 1), LATER);
+        Commit commit = add(at(A, 1), LATER);
         queue.next(0);
         respond(Map.of(A, error));
 
@@ -93,7 +98,7 @@ class CommitQueueTest {
             value = Errors.class,
             names = {"UNKNOWN_MEMBER_ID", "FENCED_INSTANCE_ID", "FENCED_MEMBER_EPOCH"})
     void removedMemberCannotCommit(Errors error) {
-        Commit commit = queue.add(at(A, 1), LATER);
+        Commit commit = add(at(A, 1), LATER);
         queue.next(0);
         respond(Map.of(A, error));
 
@@ -105,7 +110,7 @@ class CommitQueueTest {
             value = Errors.class,
             names = {"ILLEGAL_GENERATION", "STALE_MEMBER_EPOCH", "REBALANCE_IN_PROGRESS"})
     void nonMemberCannotCommitToActiveGroup(Errors error) {
-        Commit commit = queue.add(at(A, 1), LATER);
+        Commit commit = add(at(A, 1), LATER);
         queue.next(0);
         queue.onOutcomes(Map.of(A, error), false, 0);
 
@@ -114,8 +119,8 @@ class CommitQueueTest {
 
     @Test
     void partitionErrorFailsOnlyItsOwnCommit() {
-        Commit both = queue.add(Map.of(A, new OffsetAndMetadata(1), B, new OffsetAndMetadata(1)), LATER);
-        Commit one = queue.add(at(B, 2), LATER);
+        Commit both = add(Map.of(A, new OffsetAndMetadata(1), B, new OffsetAndMetadata(1)), LATER);
+        Commit one = add(at(B, 2), LATER);
         queue.next(0);
         respond(Map.of(A, Errors.GROUP_AUTHORIZATION_FAILED, B, Errors.NONE));
 
@@ -126,10 +131,10 @@ class CommitQueueTest {
 
     @Test
     void reassignedPartitionsAreNotRetried() {
-        Commit inFlight = queue.add(at(A, 1), LATER);
+        Commit inFlight = add(at(A, 1), LATER);
         queue.next(0);
-        Commit waiting = queue.add(at(A, 2), LATER);
-        Commit other = queue.add(at(B, 5), LATER);
+        Commit waiting = add(at(A, 2), LATER);
+        Commit other = add(at(B, 5), LATER);
         queue.onGone(PartitionSet.of(A));
         assertThat(waiting.failure()).get().isInstanceOf(CommitFailedException.class);
         queue.onNoResponse(0);
@@ -141,7 +146,7 @@ class CommitQueueTest {
 
     @Test
     void expiredCommitFailsAndIsDiscarded() {
-        Commit commit = queue.add(at(A, 1), 100);
+        Commit commit = add(at(A, 1), 100);
         queue.next(0);
         queue.onNoResponse(0);
         assertThat(queue.nextNs(0)).isEqualTo(100);
@@ -158,7 +163,7 @@ class CommitQueueTest {
         IntStream.range(0, 20_000)
                 .forEach(p ->
                         many.put(new TopicPartition("topic", p), new OffsetAndMetadata(p, "a note of the member")));
-        Commit commit = queue.add(many, LATER);
+        Commit commit = add(many, LATER);
 
         Map<TopicPartition, OffsetAndMetadata> sent = new HashMap<>();
         int requests = 0;
@@ -177,6 +182,6 @@ class CommitQueueTest {
 
     @Test
     void emptyCommitCompletesImmediately() {
-        assertThat(queue.add(Map.of(), LATER).done()).isTrue();
+        assertThat(add(Map.of(), LATER).done()).isTrue();
     }
 }

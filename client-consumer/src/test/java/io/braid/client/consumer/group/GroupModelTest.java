@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.client.consumer.PartitionSet;
 import io.braid.client.network.Backoff;
+import io.braid.protocol.scan.Matches;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ class GroupModelTest {
             positions.replaceAll((partition, position) -> position + random.nextInt(3));
             positions.forEach((partition, position) -> offsets.put(
                     new TopicPartition(ModelCoordinator.TOPIC, partition), new OffsetAndMetadata(position)));
-            commits.add(offsets, nowNs + LATE_NS);
+            commits.add(offsets, Matches.NONE, topic -> null, nowNs + LATE_NS);
         }
 
         private void sendCommits(boolean lossy) {
