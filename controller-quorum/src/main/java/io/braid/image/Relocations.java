@@ -1,6 +1,6 @@
 package io.braid.image;
 
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.trie.HashTrie;
 import java.util.ArrayList;
 import java.util.Comparator;

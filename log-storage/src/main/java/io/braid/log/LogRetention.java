@@ -1,11 +1,11 @@
 package io.braid.log;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.PartitionRetention;
 import io.braid.log.retention.RetentionChecks;
 import io.braid.log.retention.RetentionProgress;
 import io.braid.log.retention.RetentionScan;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import org.apache.kafka.common.Uuid;
 
 /** Starts the retention scans of an open log, and keeps their progress. Owned by the shard thread. */

@@ -2,7 +2,6 @@ package io.braid.log;
 
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.PartitionProducers;
@@ -12,6 +11,7 @@ import io.braid.log.read.RecentBatches;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.table.AbortedRanges;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.TableSnapshot;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.archive.ArchiveDamage;
 import io.braid.log.archive.ArchiveStatus;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.store.MemoryStore.Fault;
 import io.braid.log.store.StoreOperation;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

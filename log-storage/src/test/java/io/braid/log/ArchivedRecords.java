@@ -3,13 +3,13 @@ package io.braid.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.compact.Keyed;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.log.salvage.MissingRange;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.SegmentDeletedException;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.keys.KeyIndexBuildingException;
 import io.braid.log.keys.KeyIndexPolicy.Setting;
 import io.braid.log.keys.KeyLookup;
@@ -12,6 +11,7 @@ import io.braid.log.keys.KeySnapshot;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.state.StateBudget;
 import io.braid.log.state.WouldBlockException;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.braid.log.archive;
 
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 

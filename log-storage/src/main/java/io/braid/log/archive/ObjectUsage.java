@@ -1,10 +1,10 @@
 package io.braid.log.archive;
 
 import io.braid.log.index.DirectoryEntry;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.braid.log.entry;
 
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;

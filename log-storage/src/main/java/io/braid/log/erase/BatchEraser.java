@@ -1,8 +1,8 @@
 package io.braid.log.erase;
 
 import io.braid.log.compact.PartialBatches;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.BatchFilter;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.braid.log.erase;
 
 import io.braid.log.compact.CompactionBudget;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.ExpiryMarks;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.util.BitSet;

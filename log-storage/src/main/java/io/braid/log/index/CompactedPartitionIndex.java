@@ -1,6 +1,7 @@
 package io.braid.log.index;
 
 import io.braid.log.disk.IoFunction;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

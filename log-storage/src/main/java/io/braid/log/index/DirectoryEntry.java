@@ -1,5 +1,7 @@
 package io.braid.log.index;
 
+import io.braid.log.table.PartitionKey;
+
 /**
  * Summarizes one partition's batches in a sealed segment.
  *

@@ -4,6 +4,7 @@ import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

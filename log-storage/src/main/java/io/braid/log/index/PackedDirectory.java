@@ -5,6 +5,7 @@ import io.braid.log.rows.PackedTable;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package io.braid.log.index;
 
 import io.braid.log.rows.PackedTable;
+import io.braid.log.table.PartitionKey;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;

@@ -7,6 +7,7 @@ import io.braid.log.rows.Attributes;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.RowFile;
 import io.braid.log.rows.Section;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -198,12 +199,7 @@ public final class SegmentIndex implements AutoCloseable {
     }
 
     public interface BatchVisitor {
-        /**
-         * Visits one batch.
-         *
-         * @param lsn the LSN of its entry, or -1 if the index does not store it
-         * @param offsets the number of offsets in the batch
-         */
+        /** Visits one batch. Its LSN is -1 if the index does not store it. */
         void visit(int row, BatchRow batch) throws IOException;
     }
 

@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import io.braid.log.rows.Attributes;
 import io.braid.log.rows.PackedTable;
 import io.braid.log.rows.RowFileWriter;
 import io.braid.log.rows.Section;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.braid.log.index;
 
 import io.braid.log.rows.RowSort;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.util.Arrays;
 

@@ -1,5 +1,6 @@
 package io.braid.log.index;
 
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.braid.log.index;
 
 import io.braid.log.rows.BinarySearch;
 import io.braid.log.rows.RowCursor;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.Optional;
 

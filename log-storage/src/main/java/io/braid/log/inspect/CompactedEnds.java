@@ -1,10 +1,10 @@
 package io.braid.log.inspect;
 
 import io.braid.log.files.LogFiles;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedFile;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;

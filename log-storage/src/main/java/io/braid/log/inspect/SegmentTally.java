@@ -1,8 +1,8 @@
 package io.braid.log.inspect;
 
 import io.braid.log.index.BatchRow;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;

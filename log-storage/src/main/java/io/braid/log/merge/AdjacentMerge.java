@@ -1,7 +1,6 @@
 package io.braid.log.merge;
 
 import io.braid.log.files.LogFiles;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
 import io.braid.log.retention.RetentionSelector;
 import io.braid.log.segment.Segment;
@@ -10,6 +9,7 @@ import io.braid.log.segment.SegmentList;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.sorted.SortedWriter;
 import io.braid.log.table.CopyState;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
@@ -43,7 +43,6 @@ final class AdjacentMerge implements MergeSlices.Merge {
      * Creates a merge.
      *
      * @param inputs adjacent segments in log order
-     * @param rule selects the batches to keep
      * @param partitions closed with the inputs
      * @param log all segments of the log
      */

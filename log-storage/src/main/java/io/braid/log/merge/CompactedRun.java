@@ -2,10 +2,10 @@ package io.braid.log.merge;
 
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.index.ActiveIndex;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.sorted.SortedWriter;
 import io.braid.log.table.CopyState;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.braid.log.merge;
 
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.index.MergedKeys;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

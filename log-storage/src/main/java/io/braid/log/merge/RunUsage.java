@@ -1,12 +1,12 @@
 package io.braid.log.merge;
 
 import io.braid.log.index.MergedKeys;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSlice;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

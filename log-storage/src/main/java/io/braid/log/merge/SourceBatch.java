@@ -2,10 +2,10 @@ package io.braid.log.merge;
 
 import io.braid.log.disk.RangeReader;
 import io.braid.log.index.BatchLocation;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.retention.BatchSelector;
 import io.braid.log.segment.BatchFilter;
 import io.braid.log.sorted.CorruptSegmentException;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

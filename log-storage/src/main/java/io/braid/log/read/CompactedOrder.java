@@ -1,12 +1,12 @@
 package io.braid.log.read;
 
 import io.braid.log.index.CompactedSegments.Run;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.remote.ObjectReader;
 import io.braid.log.remote.Urgency;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

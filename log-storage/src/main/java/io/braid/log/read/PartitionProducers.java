@@ -1,7 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.SegmentDeletedException;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.ProducerState;
 import io.braid.log.table.TableReader;

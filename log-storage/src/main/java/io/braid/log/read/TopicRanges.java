@@ -1,9 +1,9 @@
 package io.braid.log.read;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.rows.BinarySearch;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.scan.RangeSet;
 import java.io.IOException;
 import org.apache.kafka.common.Uuid;

@@ -2,8 +2,8 @@ package io.braid.log.recovery;
 
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.StringJoiner;
 

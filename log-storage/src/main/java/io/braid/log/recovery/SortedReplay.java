@@ -2,7 +2,6 @@ package io.braid.log.recovery;
 
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.entry.EntryHeader;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
@@ -10,6 +9,7 @@ import io.braid.log.sorted.SortedFile;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.CopyState;
 import io.braid.log.table.LogTables;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

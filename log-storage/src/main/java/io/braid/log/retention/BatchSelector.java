@@ -1,7 +1,7 @@
 package io.braid.log.retention;
 
 import io.braid.log.index.BatchLocation;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 
 /**

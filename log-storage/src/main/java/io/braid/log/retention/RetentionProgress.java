@@ -1,7 +1,7 @@
 package io.braid.log.retention;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.braid.log.retention;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.segment.CompactedCursor;
 import io.braid.log.segment.CompactedSet;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import java.io.IOException;

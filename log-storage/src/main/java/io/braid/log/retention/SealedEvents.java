@@ -3,10 +3,10 @@ package io.braid.log.retention;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.MergedKeys;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentWalk;
 import io.braid.log.index.TimeRange;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.function.LongConsumer;
 

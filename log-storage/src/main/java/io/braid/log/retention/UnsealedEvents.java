@@ -3,9 +3,9 @@ package io.braid.log.retention;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.index.MergedKeys;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.rows.RowSort;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.util.List;
 import org.agrona.collections.IntArrayList;
@@ -48,8 +48,6 @@ final class UnsealedEvents implements MergedKeys.Source {
     /**
      * Finds the partitions.
      *
-     * @param firstSegment the ordinal of the first unsealed segment
-     * @param lastSegment the ordinal of the newest segment
      * @param checkedMs the time of the check that resulted in {@code before}
      */
     UnsealedEvents(PartitionRetention.View log, SettingsLookup settings, Checked before, long checkedMs, long nowMs) {

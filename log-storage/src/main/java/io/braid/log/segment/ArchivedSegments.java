@@ -1,9 +1,9 @@
 package io.braid.log.segment;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.rows.BinarySearch;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

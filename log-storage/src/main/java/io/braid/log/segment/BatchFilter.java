@@ -1,6 +1,6 @@
 package io.braid.log.segment;
 
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.nio.ByteBuffer;
 
 /** Removes erased records from the batches of a segment that is being rewritten. Thread-safe. */

@@ -3,7 +3,7 @@ package io.braid.log.segment;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.DirectoryEntry;
 import io.braid.log.index.DirectorySearch;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.braid.log.segment;
 
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.Ordinals;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.sorted.SegmentManifest;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

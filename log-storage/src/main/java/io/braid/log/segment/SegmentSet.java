@@ -1,10 +1,10 @@
 package io.braid.log.segment;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.rows.BinarySearch;
 import io.braid.log.sorted.SegmentManifest;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

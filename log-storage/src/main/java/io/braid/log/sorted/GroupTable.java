@@ -1,7 +1,7 @@
 package io.braid.log.sorted;
 
-import io.braid.log.index.PartitionKey;
 import io.braid.log.table.CopyState;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

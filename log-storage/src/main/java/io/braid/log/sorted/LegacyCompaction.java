@@ -6,7 +6,7 @@ import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.files.LogFiles;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package io.braid.log.sorted;
 
 import io.braid.log.disk.Checksums;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;

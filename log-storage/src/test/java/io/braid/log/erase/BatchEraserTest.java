@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatObject;
 
 import io.braid.log.compact.Keyed;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,7 @@
 package io.braid.log.index;
 
 import io.braid.log.rows.ScratchDirectory;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.PartitionTableSnapshot;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.rows.RowCursor;
 import io.braid.log.rows.ScratchDirectory;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

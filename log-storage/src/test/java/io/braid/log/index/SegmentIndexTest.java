@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.log.rows.PageDump;
 import io.braid.log.rows.ScratchDirectory;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -6,7 +6,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.Relocation;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

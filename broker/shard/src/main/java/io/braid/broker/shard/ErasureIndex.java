@@ -9,7 +9,7 @@ import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
 import io.braid.log.erase.BatchEraser;
 import io.braid.log.erase.ErasedRecords;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;

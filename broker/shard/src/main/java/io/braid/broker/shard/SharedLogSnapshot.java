@@ -1,12 +1,12 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.LogStarts;
-import io.braid.log.index.PartitionKey;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
 import io.braid.log.table.EpochTable;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 

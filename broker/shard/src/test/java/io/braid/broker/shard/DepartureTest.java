@@ -22,7 +22,7 @@ import io.braid.image.PoolClass;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

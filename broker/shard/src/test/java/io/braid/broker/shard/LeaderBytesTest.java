@@ -11,7 +11,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Relocation;
 import io.braid.image.TopicLimits;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.braid.simulation.replication;
 import io.braid.broker.shard.AppendTask;
 import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.replica.ShardReplica;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.agent.Probes;

@@ -11,7 +11,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

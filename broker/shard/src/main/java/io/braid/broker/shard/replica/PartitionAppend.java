@@ -1,7 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.image.Relocation;
-import io.braid.log.index.PartitionKey;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;

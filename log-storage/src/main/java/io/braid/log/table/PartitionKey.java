@@ -1,7 +1,5 @@
-package io.braid.log.index;
+package io.braid.log.table;
 
-import io.braid.log.table.PartitionState;
-import io.braid.log.table.PartitionTableSnapshot;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 
@@ -23,11 +21,11 @@ public record PartitionKey(long idMsb, long idLsb, int partition) implements Com
     }
 
     /** Reads the key with which the rows of an index file start. */
-    static PartitionKey read(ByteBuffer in) {
+    public static PartitionKey read(ByteBuffer in) {
         return new PartitionKey(in.getLong(), in.getLong(), in.getInt());
     }
 
-    ByteBuffer write(ByteBuffer out) {
+    public ByteBuffer write(ByteBuffer out) {
         return out.putLong(idMsb).putLong(idLsb).putInt(partition);
     }
 
@@ -35,7 +33,7 @@ public record PartitionKey(long idMsb, long idLsb, int partition) implements Com
         return new Uuid(idMsb, idLsb);
     }
 
-    static int compare(long idMsb, long idLsb, int partition, long otherMsb, long otherLsb, int otherPartition) {
+    public static int compare(long idMsb, long idLsb, int partition, long otherMsb, long otherLsb, int otherPartition) {
         int order = Long.compareUnsigned(idMsb, otherMsb);
         if (order == 0) {
             order = Long.compareUnsigned(idLsb, otherLsb);
