@@ -111,7 +111,7 @@ final class BraidCommand {
 
     private static CommandLine commandLine(Console console, NodeLauncher launcher, String... arguments) {
         CommandLine line = new CommandLine(new BraidCommand());
-        Map<String, Supplier<Object>> commands = subcommands(console, launcher);
+        Map<String, Supplier<Object>> commands = subcommands(launcher);
         if (arguments.length > 0 && commands.containsKey(arguments[0]) && !NEED_ALL_COMMANDS.contains(arguments[0])) {
             // Register only the requested command: picocli's reflective setup takes longer than most commands.
             commands.keySet().retainAll(List.of(arguments[0]));
@@ -146,7 +146,7 @@ final class BraidCommand {
     }
 
     /** Returns the subcommands by name, in the order in which the help lists them. */
-    private static Map<String, Supplier<Object>> subcommands(Console console, NodeLauncher launcher) {
+    private static Map<String, Supplier<Object>> subcommands(NodeLauncher launcher) {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("start", () -> new StartCommand(launcher));
         commands.put("topics", () -> TopicsCommand.class);

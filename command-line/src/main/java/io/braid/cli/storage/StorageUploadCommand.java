@@ -26,7 +26,7 @@ final class StorageUploadCommand extends OperatorCommand {
             names = "--wait",
             paramLabel = "SECONDS",
             description = "How long to wait for the uploads; 0 only starts them. Default: 300.")
-    private Duration wait = Duration.ofSeconds(300);
+    private Duration wait = Duration.ofMinutes(5);
 
     /** The end of each shard's log when its leader first reported. */
     private final Map<Integer, Long> targets = new HashMap<>();

@@ -96,8 +96,7 @@ final class SegmentMerge implements MergeSlices.Merge {
         batch = -1;
         hasSurvivor = false;
         // A link to a segment between the sources, or to a source that no longer holds the partition, becomes -1,
-        // because
-        // all earlier batches have been deleted.
+        // because all earlier batches have been deleted.
         int previous = first.previousSegment();
         current.setPartition(
                 first.key(), previous < sources.get(0).segment.info().firstSegment() ? previous : -1);

@@ -37,6 +37,11 @@ public record Ports(int base) {
         return "127.0.0.1:" + of(node, kind);
     }
 
+    /** Returns the same address for a socket. */
+    public InetSocketAddress socketAddress(int node, int kind) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), of(node, kind));
+    }
+
     /** Returns the comma-separated addresses of several nodes. */
     public String addresses(Collection<Integer> nodes, int kind) {
         return nodes.stream().map(node -> address(node, kind)).collect(Collectors.joining(","));
@@ -74,7 +79,7 @@ public record Ports(int base) {
             for (int kind = KAFKA; kind <= STREAM; kind++) {
                 try (ServerSocket socket = new ServerSocket()) {
                     socket.setReuseAddress(true);
-                    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), of(node, kind)));
+                    socket.bind(socketAddress(node, kind));
                 } catch (IOException e) {
                     return false;
                 }

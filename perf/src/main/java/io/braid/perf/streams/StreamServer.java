@@ -48,8 +48,7 @@ record StreamServer(String name, Testbed cluster, int listener) {
 
     List<InetSocketAddress> addresses(int kind) {
         return cluster.setup().ids().stream()
-                .map(node -> new InetSocketAddress(
-                        BraidNodes.LOOPBACK, cluster.ports().of(node, kind)))
+                .map(node -> cluster.ports().socketAddress(node, kind))
                 .toList();
     }
 }

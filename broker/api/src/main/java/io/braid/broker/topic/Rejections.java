@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.ApiError;
 public final class Rejections {
     private Rejections() {}
 
-    /** @param message null for Kafka's default message */
+    /** Returns an error. A null message stands for Kafka's default message. */
     public static Optional<ApiError> error(Errors error, String message) {
         return Optional.of(new ApiError(error, message));
     }

@@ -9,8 +9,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Loads one core: restores its checkpoint, and replays the log after it. Used for one attempt. Owned by the partition's
- * thread; the
- * calls of its {@link RecordSink} arrive on the reader thread and pass their work on.
+ * thread; the calls of its {@link RecordSink} arrive on the reader thread and pass their work on.
  */
 final class PartitionLoader<R, Q extends CoordinatorRequest> {
 

@@ -8,8 +8,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Forwards a request about one broker to that broker, unchanged. Stateless.
  *
- * @param broker returns the target broker; if it is not alive, this broker handles the request and reports the
- * error
+ * @param broker returns the target broker; if it is not alive, this broker handles the request and reports
+ *     the error
  */
 record BrokerRouting(ToIntBiFunction<ClusterMap, ApiMessage> broker, CoordinatorRouting.Failure failure)
         implements Routing {

@@ -192,11 +192,9 @@ class MetricsPageTest {
                     .kafka(ApiKeys.PRODUCE)
                     .vendor(
                             (short) 10_000,
-                            (short) 0,
-                            (short) 0,
+                            "REGISTER",
                             ApiKeys.PRODUCE.messageType::newRequest,
-                            ApiKeys.PRODUCE.messageType::newResponse,
-                            "REGISTER")
+                            ApiKeys.PRODUCE.messageType::newResponse)
                     .build();
             for (short key : List.of((short) 0, (short) 10_000)) {
                 metrics.requests().requestReceived(CONNECTION, catalog.api(key).orElseThrow(), (short) 0, 5);

@@ -132,6 +132,7 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
      * replace its own log with that one.
      */
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the inner future becomes the result
     public CompletableFuture<LogSnapshot> snapshot(int shardId, boolean forMove) {
         CompletableFuture<LogSnapshot> notLeader =
                 failed(Errors.NOT_LEADER_OR_FOLLOWER, "this broker does not lead the shard");

@@ -1,6 +1,5 @@
 package io.braid.chaos.cluster;
 
-import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.Ports;
 import java.io.DataInputStream;
@@ -37,8 +36,7 @@ final class FaultyGateway implements AutoCloseable {
     FaultyGateway(LocalCluster cluster) throws IOException {
         brokers = cluster.setup().ids().stream().map(cluster::address).toList();
         for (int node : cluster.setup().ids()) {
-            var advertised =
-                    new InetSocketAddress(BraidNodes.LOOPBACK, cluster.ports().of(node, Ports.GATEWAY));
+            var advertised = cluster.ports().socketAddress(node, Ports.GATEWAY);
             var gateway = new InetSocketAddress(Machines.hiddenHost(node), advertised.getPort());
             listeners.add(new Acceptor(THREAD, advertised, client -> serve(client, gateway)));
         }

@@ -1,6 +1,5 @@
 package io.braid.chaos.cluster;
 
-import io.braid.perf.nodes.BraidNodes;
 import io.braid.perf.nodes.LocalCluster;
 import io.braid.perf.nodes.SocketOwners;
 import java.io.IOException;
@@ -44,7 +43,7 @@ public abstract class Machines extends LocalCluster {
     /** Starts a proxy for one listener of every node. */
     final void addProxies(Links.Lane lane, int kind) throws IOException {
         for (int node : setup().ids()) {
-            var listen = new InetSocketAddress(BraidNodes.LOOPBACK, ports().of(node, kind));
+            var listen = ports().socketAddress(node, kind);
             var target = new InetSocketAddress(hiddenHost(node), listen.getPort());
             proxies.computeIfAbsent(node, n -> new ArrayList<>())
                     .add(new LinkProxy(

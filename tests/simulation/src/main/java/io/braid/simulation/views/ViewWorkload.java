@@ -101,7 +101,7 @@ public final class ViewWorkload extends Actor implements Workload {
         var consumer = cluster.kafkaConsumer(
                 "isolation.level=" + (committed ? "read_committed" : "read_uncommitted"),
                 "auto.offset.reset=none",
-                "max.partition.fetch.bytes=" + (random.pick(List.of(1, 4_000, 1 << 20))));
+                "max.partition.fetch.bytes=" + random.pick(List.of(1, 4_000, 1 << 20)));
         TopicPartition partition = random.pick(cluster.topics.partitions(VIEW));
         NavigableMap<Long, Sighting> seen = oracle.seen(partition.partition());
         long offset = seen.isEmpty() ? 0 : random.between(0, seen.lastKey());

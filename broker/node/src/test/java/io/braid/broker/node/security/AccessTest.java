@@ -205,8 +205,7 @@ class AccessTest {
                 .filter(key -> key < ApiCatalog.FIRST_VENDOR_KEY)
                 .forEach(key -> catalog.kafka(ApiKeys.forId(key)));
         for (Api api : OperatorApis.CATALOG.apis()) {
-            catalog.vendor(
-                    api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
+            catalog.add(api);
         }
         return FeedApis.addTo(WatchApi.addTo(PageApis.addTo(ScanApis.addTo(KeyApis.addTo(catalog)))))
                 .build();

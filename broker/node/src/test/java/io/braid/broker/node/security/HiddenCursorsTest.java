@@ -192,8 +192,7 @@ class HiddenCursorsTest {
     /** Sends a page request as ANONYMOUS. */
     private static ApiMessage requestPage(ApiMessage request) throws Exception {
         ApiCatalog.Builder catalog = ApiCatalog.builder();
-        var api = PageApis.api(request.apiKey());
-        catalog.vendor(api.key(), api.minVersion(), api.maxVersion(), api::newRequest, api::newResponse, api.name());
+        catalog.add(PageApis.api(request.apiKey()));
         EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         try (ProtocolClient client = ProtocolClient.connect("127.0.0.1", node.port(), catalog.build(), loop)
                 .get()) {
