@@ -71,7 +71,8 @@ class ArchitectureTest {
      * cycles.
      */
     private static final List<List<String>> LOG_LAYERS = List.of(
-            List.of("disk", "store"),
+            List.of("disk"),
+            List.of("store"),
             List.of("state", "remote"),
             List.of("rows"),
             List.of("config"),

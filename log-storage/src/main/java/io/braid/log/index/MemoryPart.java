@@ -1,6 +1,5 @@
 package io.braid.log.index;
 
-import io.braid.log.read.BatchRun;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
