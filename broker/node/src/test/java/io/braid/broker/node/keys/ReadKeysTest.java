@@ -84,6 +84,7 @@ class ReadKeysTest {
                 TieredTopics.settings(
                         Files.createDirectories(data.resolve("store")),
                         "shards.per.pool=6",
+                        "auto.leader.rebalance.enable=false", // some tests send requests to a known leader
                         "listeners=PLAINTEXT://127.0.0.1:{kafka},GATE://127.0.0.1:{gateway}",
                         "listener.name.gate.gateway=true",
                         "transaction.state.log.num.partitions=1"));
