@@ -20,10 +20,9 @@ final class FrameWritable extends ByteBufferAccessor {
     static final int MAX_COPIED_BYTES = 2048;
 
     private final ByteBuf head;
-    private final ByteBuffer out;
-    private final int origin; // position of the head's first byte in out
+    private final int origin; // position of the head's first byte in the buffer
     private final List<Object> pieces;
-    private int cutFrom; // position in out after the last split
+    private int cutFrom; // position in the buffer after the last split
     private long detachedBytes;
 
     /**
@@ -36,8 +35,7 @@ final class FrameWritable extends ByteBufferAccessor {
     FrameWritable(ByteBuf head, List<Object> pieces) {
         super(head.internalNioBuffer(0, head.capacity()));
         this.head = head;
-        this.out = buffer();
-        this.origin = out.position();
+        this.origin = buffer().position();
         this.pieces = pieces;
         this.cutFrom = origin;
     }
@@ -56,9 +54,9 @@ final class FrameWritable extends ByteBufferAccessor {
 
     /** Completes the last piece and passes ownership of the head to the pieces. Returns their total size in bytes. */
     long finish() {
-        long written = detachedBytes + (out.position() - origin);
+        long written = detachedBytes + (buffer().position() - origin);
         if (pieces.isEmpty()) {
-            head.setIndex(0, out.position() - origin);
+            head.setIndex(0, buffer().position() - origin);
             pieces.add(head);
         } else {
             cut();
@@ -68,10 +66,10 @@ final class FrameWritable extends ByteBufferAccessor {
     }
 
     private void cut() {
-        int length = out.position() - cutFrom;
+        int length = buffer().position() - cutFrom;
         if (length > 0) {
             pieces.add(head.retainedSlice(cutFrom - origin, length));
-            cutFrom = out.position();
+            cutFrom = buffer().position();
         }
     }
 
@@ -100,6 +98,7 @@ final class FrameWritable extends ByteBufferAccessor {
         } else if (part instanceof FetchedRecords.Bytes bytes) {
             ByteBuf buffer = bytes.buffer();
             if (copy) {
+                ByteBuffer out = buffer();
                 int limit = out.limit();
                 out.limit(out.position() + size);
                 buffer.getBytes(buffer.readerIndex(), out);
@@ -123,7 +122,7 @@ final class FrameWritable extends ByteBufferAccessor {
     public void writeByteBuffer(ByteBuffer buffer) {
         int size = buffer.remaining();
         if (size <= MAX_COPIED_BYTES) {
-            out.put(buffer.duplicate());
+            buffer().put(buffer.duplicate());
         } else {
             detach(Unpooled.wrappedBuffer(buffer), size);
         }

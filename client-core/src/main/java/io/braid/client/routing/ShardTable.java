@@ -2,8 +2,6 @@ package io.braid.client.routing;
 
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The leaders of the shards that hold the topics in use. Each shard takes 8 bytes, and only pages that contain a known
@@ -15,7 +13,7 @@ public final class ShardTable {
     /** Indicates that a shard has no leader or is unknown. */
     public static final int NONE = -1;
 
-    static final ShardTable EMPTY = new ShardTable(new TreeMap<>());
+    static final ShardTable EMPTY = new ShardTable(new int[0], new long[0][]);
 
     private static final int PAGE_BITS = 6;
     private static final int INDEX_MASK = (1 << PAGE_BITS) - 1;
@@ -27,9 +25,9 @@ public final class ShardTable {
     /** Each value has the leader in its upper half and the epoch in its lower half. A page ends after its last known shard. */
     private final long[][] pages;
 
-    private ShardTable(SortedMap<Integer, long[]> byId) {
-        this.pageIds = byId.keySet().stream().mapToInt(Integer::intValue).toArray();
-        this.pages = byId.values().toArray(long[][]::new);
+    private ShardTable(int[] pageIds, long[][] pages) {
+        this.pageIds = pageIds;
+        this.pages = pages;
     }
 
     /**
@@ -51,38 +49,41 @@ public final class ShardTable {
     }
 
     private long value(int shard) {
-        return value(page(shard >>> PAGE_BITS), shard & INDEX_MASK);
-    }
-
-    private long[] page(int id) {
-        int at = Arrays.binarySearch(pageIds, id);
-        return at < 0 ? NO_SHARDS : pages[at];
-    }
-
-    private static long value(long[] page, int index) {
-        return index < page.length ? page[index] : UNKNOWN;
+        int at = Arrays.binarySearch(pageIds, shard >>> PAGE_BITS);
+        int index = shard & INDEX_MASK;
+        return at >= 0 && index < pages[at].length ? pages[at][index] : UNKNOWN;
     }
 
     /** Returns the updated table, or this table if nothing changes. */
     public ShardTable with(Collection<Entry> updates) {
-        SortedMap<Integer, long[]> changed = new TreeMap<>();
+        ShardTable table = this;
         for (Entry entry : updates) {
-            int id = entry.shard() >>> PAGE_BITS;
-            int index = entry.shard() & INDEX_MASK;
-            long[] page = changed.getOrDefault(id, page(id));
-            long known = value(page, index);
+            long known = table.value(entry.shard());
             long updated = ((long) entry.leader() << 32) | (entry.leaderEpoch() & 0xffffffffL);
-            if (entry.leaderEpoch() >= (int) known && updated != known) {
-                changed.put(id, copyWith(page, index, updated));
+            if (entry.leaderEpoch() < (int) known || updated == known) {
+                continue;
             }
+            int id = entry.shard() >>> PAGE_BITS;
+            int at = Arrays.binarySearch(table.pageIds, id);
+            if (at < 0) {
+                at = -at - 1;
+                table = table.withEmptyPage(at, id);
+            } else if (table == this) {
+                table = new ShardTable(pageIds, pages.clone());
+            }
+            table.pages[at] = copyWith(table.pages[at], entry.shard() & INDEX_MASK, updated);
         }
-        if (changed.isEmpty()) {
-            return this;
-        }
-        for (int at = 0; at < pages.length; at++) {
-            changed.putIfAbsent(pageIds[at], pages[at]);
-        }
-        return new ShardTable(changed);
+        return table;
+    }
+
+    private ShardTable withEmptyPage(int at, int id) {
+        int[] moreIds = Arrays.copyOf(pageIds, pageIds.length + 1);
+        long[][] morePages = Arrays.copyOf(pages, pages.length + 1);
+        System.arraycopy(pageIds, at, moreIds, at + 1, pageIds.length - at);
+        System.arraycopy(pages, at, morePages, at + 1, pages.length - at);
+        moreIds[at] = id;
+        morePages[at] = NO_SHARDS;
+        return new ShardTable(moreIds, morePages);
     }
 
     private static long[] copyWith(long[] page, int index, long value) {

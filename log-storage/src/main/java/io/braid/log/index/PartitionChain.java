@@ -50,8 +50,10 @@ record PartitionChain(IndexSnapshot segments, PartitionKey key, int newestSegmen
         return older < 0 ? Optional.empty() : find(older, -1, segment);
     }
 
-    /** Returns the partition's parts, one per segment, starting at the oldest one that passes the test. The test must fail for the
-     * older segments and pass for the newer ones. */
+    /**
+     * Returns the partition's parts, one per segment, starting at the oldest one that passes the test. The test must fail
+     * for the older segments and pass for the newer ones.
+     */
     PartsForward oldestWhere(Predicate<SegmentPart> test) throws IOException {
         PartsForward parts = new PartsForward();
         SegmentPart part = newest().orElse(null);

@@ -34,6 +34,16 @@ public interface Reply<R> {
 
     /** Creates a reply that completes a future. A failure completes it with the error's exception. */
     static <R> Reply<R> completing(CompletableFuture<R> future) {
-        return of(future::complete, error -> future.completeExceptionally(error.exception()));
+        return new Reply<>() { // one object for each request, instead of three with of()
+            @Override
+            public void send(R response) {
+                future.complete(response);
+            }
+
+            @Override
+            public void fail(Errors error) {
+                future.completeExceptionally(error.exception());
+            }
+        };
     }
 }
