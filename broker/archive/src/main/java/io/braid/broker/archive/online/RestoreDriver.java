@@ -65,7 +65,7 @@ final class RestoreDriver implements AutoCloseable {
     /** Holds the point and stores the restore. Blocks. */
     void start(RestorePlanner.Plan plan) throws IOException {
         Restore restore = plan.restore();
-        node.hold(restore);
+        node.holdForStart(restore);
         planned.set(plan);
         try {
             node.submit(new Command.AlterRestore(restore, Command.AlterRestore.NEW));

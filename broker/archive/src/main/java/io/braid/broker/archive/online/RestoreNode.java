@@ -50,6 +50,9 @@ public record RestoreNode(
     /** Outlasts an outage, and ends a hold that a crash or a copy of the store has left behind. */
     private static final Duration HOLD_TIME = Duration.ofDays(7);
 
+    /** Outlasts the command that stores a restore. If the start fails, nothing may be left to release the hold. */
+    private static final Duration START_HOLD_TIME = Duration.ofMinutes(1);
+
     int id() {
         return config.node().nodeId();
     }
@@ -68,10 +71,17 @@ public record RestoreNode(
 
     /** Adds or renews the hold that keeps the point from expiring. Blocks. */
     void hold(Restore restore) throws IOException {
-        holds().hold(
-                        new PointId(image().clusterId(), restore.point()),
-                        holdName(restore),
-                        runtime.wallMs() + HOLD_TIME.toMillis());
+        hold(restore, HOLD_TIME);
+    }
+
+    /** Holds the point of a restore that is not stored yet, until its first attempt renews the hold. Blocks. */
+    void holdForStart(Restore restore) throws IOException {
+        hold(restore, START_HOLD_TIME);
+    }
+
+    private void hold(Restore restore, Duration time) throws IOException {
+        PointId point = new PointId(image().clusterId(), restore.point());
+        holds().hold(point, holdName(restore), runtime.wallMs() + time.toMillis());
     }
 
     void release(Restore restore) throws IOException {
