@@ -69,6 +69,7 @@ final class KeyAppend {
     private boolean sentWithoutHome;
 
     private int sentTo = ShardTable.NONE;
+    private int sentPartition;
     private Future<?> timer;
     private boolean finished;
 
@@ -107,10 +108,17 @@ final class KeyAppend {
 
     /** Continues without waiting for a backoff, or for a former leader that may never respond. */
     void onClusterChanged() {
-        if (awaitsLeader || (sentTo != ShardTable.NONE && leaderOf(route()) != sentTo)) {
+        if (awaitsLeader || (sentTo != ShardTable.NONE && hasLostLeader(route()))) {
             inDoubt |= sentTo != ShardTable.NONE;
             advance();
         }
+    }
+
+    /** Ignores a new home of the key, because the broker still responds, and a resend would put the result in doubt. */
+    private boolean hasLostLeader(TopicRoute route) {
+        return route == null
+                || sentPartition >= route.partitionCount()
+                || cluster.routing().leader(route, sentPartition) != sentTo;
     }
 
     private void advance() {
@@ -236,8 +244,8 @@ final class KeyAppend {
             pause("the leader of the key's partition is unknown or unreachable", true);
             return;
         }
-        int partition = partitionIn(route);
-        var records = new PartitionProduceData().setIndex(partition).setRecords(batch.records());
+        sentPartition = partitionIn(route);
+        var records = new PartitionProduceData().setIndex(sentPartition).setRecords(batch.records());
         KeyCondition.add(records, expected);
         short version = link.get().versions().version(ApiKeys.PRODUCE, Sender.PRODUCE_VERSIONS);
         var topic = new TopicProduceData().setPartitionData(List.of(records));
@@ -295,8 +303,7 @@ final class KeyAppend {
 
     /** Returns NONE while the route is older than the expected version, because the key's home may have changed. */
     private int leaderOf(TopicRoute route) {
-        boolean known = route != null
-                && partitionIn(route) < route.partitionCount()
+        boolean known = partitionIn(route) < route.partitionCount()
                 && (!route.id().equals(expected.topicId())
                         || !route.keyPlacement().hasHomes()
                         || route.keyPlacement().fingerprint() >= expected.fingerprint());

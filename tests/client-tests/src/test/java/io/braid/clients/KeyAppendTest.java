@@ -37,6 +37,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -44,7 +45,9 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -82,6 +85,8 @@ class KeyAppendTest {
                 "PLAINTEXT://127.0.0.1:{kafka},GATE://127.0.0.1:{gateway}",
                 "log.cleaner.backoff.ms",
                 "200",
+                "auto.leader.rebalance.enable",
+                "false", // a handover would put the result of a running append in doubt
                 "listener.name.gate.gateway",
                 "true");
         producer = builder(cluster.bootstrap()).build();
@@ -349,6 +354,40 @@ class KeyAppendTest {
         configure(ConfigResource.Type.TOPIC, "grown", "crc32");
         conflict(producer.sendIfAbsent(record("grown", "b")));
         producer.sendIfAbsent(record("grown", "c")).get();
+    }
+
+    @Test
+    void runningAppendAwaitsItsResponseWhenTheKeysHomeChanges() throws Exception {
+        cluster.createTopic("rehomed", 6, PLACED);
+        List<TopicPartitionInfo> partitions = cluster.awaitInSync("rehomed", 3);
+        BiFunction<KeyPartitioner, String, Node> leader = (partitioner, key) -> partitions
+                .get(new KeyPlacement(partitioner, 6, 1).home(key.getBytes(UTF_8)))
+                .leader();
+        String key = IntStream.range(0, 100)
+                .mapToObj(i -> "k" + i)
+                .filter(one ->
+                        !leader.apply(KeyPartitioner.MURMUR2, one).equals(leader.apply(KeyPartitioner.CRC32, one)))
+                .findFirst()
+                .orElseThrow();
+        String before = producer.sendIfAbsent(record("rehomed", key)).get().version();
+
+        // The callback blocks the event loop, which then sends the append before it reads the new metadata.
+        CompletableFuture<Void> blocked = new CompletableFuture<>();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        producer.send(record("rehomed", "other"), (metadata, failure) -> {
+            blocked.complete(null);
+            released.join();
+        });
+        CompletableFuture<KeyAppendResult> append;
+        try {
+            blocked.get();
+            configure(ConfigResource.Type.TOPIC, "rehomed", "crc32");
+            append = producer.sendIfVersionIs(before, record("rehomed", key));
+        } finally {
+            released.complete(null);
+        }
+
+        assertThat(conflict(append).currentVersion()).isEmpty();
     }
 
     @Test
