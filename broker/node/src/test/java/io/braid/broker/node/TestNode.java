@@ -3,12 +3,14 @@ package io.braid.broker.node;
 import io.braid.broker.BraidNode;
 import io.braid.broker.NodePlatform;
 import io.braid.broker.config.NodeConfig;
+import io.braid.log.store.ObjectStore;
 import io.braid.protocol.runtime.NodeClock;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -38,13 +40,19 @@ public final class TestNode implements AutoCloseable {
     }
 
     public static TestNode start(NodeRuntime runtime, Path data, String... settings) throws Exception {
+        return start(runtime, UnaryOperator.identity(), data, settings);
+    }
+
+    /** Starts a single node whose object store is wrapped by {@code stores}. */
+    public static TestNode start(NodeRuntime runtime, UnaryOperator<ObjectStore> stores, Path data, String... settings)
+            throws Exception {
         NodePlatform real = NodePlatform.SYSTEM;
         NodePlatform platform = new NodePlatform(
                 runtime,
                 real.files(),
                 real.disk(),
                 real.memory(),
-                real.stores(),
+                real.stores().andThen(stores),
                 real.logSizes(),
                 real.raft(),
                 real.descriptors());
