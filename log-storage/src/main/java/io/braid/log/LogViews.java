@@ -45,6 +45,11 @@ final class LogViews {
         tables = null;
     }
 
+    /** Drops the cached snapshot of the tables. It would keep the rows that the tables have evicted or copied since. */
+    void releaseTables() {
+        tables = null;
+    }
+
     /** Returns a view of all current entries. */
     EntryView entries() {
         if (entries == null) {

@@ -54,6 +54,7 @@ final class TableMemory implements AutoCloseable {
             retriedMs = nowMs;
             eviction.retry();
             eviction.shrink();
+            log.views().releaseTables();
             flushingFrom = busy ? flushingFrom : null;
         }
         flushingFrom = flushingFrom == tables.runs() ? flushingFrom : null;
@@ -63,6 +64,7 @@ final class TableMemory implements AutoCloseable {
                 tables.cachedBytes() + indexBytes, tables.unflushedBytes() + indexBytes, flushing, !eviction.isStuck());
         long excess = account.excessBytes();
         if (excess > 0) {
+            log.views().releaseTables();
             eviction.evict(excess);
         }
         if (!flushing && (account.shouldFlush() || (excess > 0 && eviction.needsFlush()))) {

@@ -101,6 +101,25 @@ class StateOnDiskTest {
     }
 
     @Test
+    void idleLogDoesNotKeepEvictedRowsInItsLastSnapshot() {
+        try (LogFixture log = open(LogFormats.newest())) {
+            fill(log, 0, PARTITIONS);
+            log.reopen();
+            log.maintain();
+            for (int partition = 0; partition < PARTITIONS / 2; partition++) {
+                log.row(partition);
+            }
+            var snapshot = log.log.tableSnapshot();
+            int rows = log.log.partitions().cachedRows();
+
+            log.maintain();
+
+            assertThat(log.log.partitions().cachedRows()).isLessThan(rows);
+            assertThat(log.log.tableSnapshot()).isNotSameAs(snapshot);
+        }
+    }
+
+    @Test
     void olderFormatsAreKeptUntilTheNewestAreAllowed() throws IOException {
         LogFormats formats = LogFormats.compatible();
         try (LogFixture log = open(formats)) {
