@@ -34,10 +34,14 @@ record RequestShape(String path, String type, List<RequestShape> fields) {
             "list:cursors varint:index int64:run varint:position end",
             "points",
             "signed:epoch uuid:topic " + RANGES + " boolean:store list:points " + RANGES + " " + POSITIONS
-                    + " varint:none boolean:named end",
+                    + " varint:none boolean:named varint:fences end",
             "scan",
             "signed:max_wait_ms signed:min_bytes signed:max_bytes boolean:committed list:selections uuid:topic "
                     + RANGES + " signed:version " + POSITIONS + " string:pattern signed:route end",
+            "keys",
+            "signed:broker_id string:topic list:keys string:key end signed:partition boolean:backward signed:timestamp"
+                    + " uuid:topic list:offsets varint:index varint:offset end list:epochs varint:index varint:epoch end"
+                    + " signed:count signed:max_bytes",
             "matches",
             "string:regex " + RANGES + " string:after varint:from signed:count",
             "locate",

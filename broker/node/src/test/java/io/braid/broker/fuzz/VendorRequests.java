@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -104,6 +106,10 @@ final class VendorRequests {
                         () -> new IllegalStateException("add the layout of vendor request " + key + " to the fuzzer"));
     }
 
+    static Set<Short> keys() {
+        return new TreeSet<>(LAYOUTS.keySet());
+    }
+
     static String layout(short key) {
         return LAYOUTS.get(api(key).key());
     }
@@ -183,11 +189,13 @@ final class VendorRequests {
         out.writeBoolean(choices.oneIn(2));
         out.writeSigned(choices.number(resumes ? -1 : choices.between(-1, 0), Long.SIZE));
         out.writeUuid(resumes ? values.topicId() : Uuid.ZERO_UUID);
-        int offsets = choices.odd() ? choices.size(30_000) : resumes ? 1 : 0;
-        out.writeVarint(offsets);
-        for (int i = 0; i < offsets; i++) {
-            out.writeVarint((int) choices.number(i, Integer.SIZE));
-            out.writeVarlong(choices.number(choices.below(10), Long.SIZE));
+        for (int bits : new int[] {Long.SIZE, Integer.SIZE}) { // the position's offsets, and their leader epochs
+            int partitions = choices.odd() ? choices.size(30_000) : resumes ? 1 : 0;
+            out.writeVarint(partitions);
+            for (int i = 0; i < partitions; i++) {
+                out.writeVarint((int) choices.number(i, Integer.SIZE));
+                out.writeVarlong(choices.number(choices.below(10), bits));
+            }
         }
         out.writeSigned(choices.number(10, Integer.SIZE));
         out.writeSigned(choices.number(values.number("max_bytes"), Integer.SIZE));
