@@ -17,6 +17,12 @@ public abstract class Workload {
     protected static final Duration POLL = Duration.ofMillis(200);
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
+    /**
+     * The error of a race in kafka-clients 4.4 with the consumer group protocol. The network thread invalidates a position, as
+     * after a leader change, while a poll advances it. The poll's other records are lost, so the consumer must not continue.
+     */
+    private static final String POSITION_RACE = "Cannot set a new position without a valid current position";
+
     /** The process name in the history. */
     public final String name;
 
@@ -37,7 +43,7 @@ public abstract class Workload {
 
     /** Any other exception fails the run, which would prove nothing without its clients. */
     protected boolean isExpected(RuntimeException error) {
-        return error instanceof KafkaException;
+        return error instanceof KafkaException || POSITION_RACE.equals(error.getMessage());
     }
 
     /** Records an expected error, and backs off. */
