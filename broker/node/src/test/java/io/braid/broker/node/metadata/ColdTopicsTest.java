@@ -36,7 +36,10 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests for topics that are only in files succeed without a file read on an event loop. */
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ColdTopicsTest {
     private static final int TOPICS = 1_000;
     private static final int DIRECT = 0;
@@ -101,13 +105,18 @@ class ColdTopicsTest {
                 .orElseThrow();
     }
 
-    /** Evicts the topics that tests use, and checks that no event loop reads them again. */
-    private static void whileCold(Executable requests) throws Throwable {
+    /** Evicts the topics that tests use, and checks that the requests read a file, but not on an event loop. */
+    private static void whileCold(String topic, Executable requests) throws Throwable {
         ClusterImage image = image();
-        IntStream.range(usedTopics, TOPICS)
-                .forEach(i -> assertThat(image.topic("t" + i)).isPresent());
+        Uuid id = image.topic(topic).orElseThrow().id();
         double network = reads("network");
-        double other = reads("other");
+        double other;
+        // Retention and the traffic metrics can load the topic again before the reads are counted.
+        do {
+            IntStream.range(usedTopics, TOPICS)
+                    .forEach(i -> assertThat(image.topic("t" + i)).isPresent());
+            other = reads("other");
+        } while ((image.isTopicInMemory(topic) || image.isTopicInMemory(id)) && !Thread.interrupted());
 
         requests.execute();
 
@@ -124,7 +133,7 @@ class ColdTopicsTest {
                 node.producer("bootstrap.servers", node.bootstrap(listener), "batch.size", "0", "linger.ms", "0")) {
             topics.forEach(producer::partitionsFor);
             double onShards = reads("shard");
-            whileCold(() -> {
+            whileCold(topics.get(0), () -> {
                 List<Future<RecordMetadata>> sent = new ArrayList<>();
                 for (int i = 0; i < 100; i++) {
                     sent.add(producer.send(new ProducerRecord<>(topics.get(i / 10), new byte[1])));
@@ -151,13 +160,13 @@ class ColdTopicsTest {
         try (RawConnection connection = new RawConnection(
                         node.node().kafkaAddresses().get(listener).getPort());
                 Admin admin = node.admin()) {
-            whileCold(() -> next.setSessionId(fetchRecords(connection, first)));
-            whileCold(() -> fetchRecords(connection, next.setSessionEpoch(1)));
+            whileCold(topic, () -> next.setSessionId(fetchRecords(connection, first)));
+            whileCold(topic, () -> fetchRecords(connection, next.setSessionEpoch(1)));
             // New metadata makes a gateway look up its session's leaders again.
             admin.createTopics(List.of(new NewTopic("after-" + topic, 1, (short) 1)))
                     .all()
                     .get();
-            whileCold(() -> fetchRecords(connection, next.setSessionEpoch(2)));
+            whileCold(topic, () -> fetchRecords(connection, next.setSessionEpoch(2)));
         }
     }
 
@@ -180,14 +189,15 @@ class ColdTopicsTest {
         String topic = unusedTopic().topic();
         write(topic);
         try (RawScanner scanner = new RawScanner(node, topic)) {
-            whileCold(() -> assertThat(scanner.catchUp()).hasSize(1));
+            whileCold(topic, () -> assertThat(scanner.catchUp()).hasSize(1));
             var pattern = List.of(new ScanFetchRequest.Selection(
                     Uuid.ZERO_UUID, RangeSet.range(0, PatternSlots.COUNT), 0, scanner.positions, topic, 0));
             write(topic);
             int bytes = scannedBytes(scanner, pattern);
 
-            whileCold(() ->
-                    assertThat(scannedBytes(scanner, pattern)).isPositive().isEqualTo(bytes));
+            whileCold(topic, () -> assertThat(scannedBytes(scanner, pattern))
+                    .isPositive()
+                    .isEqualTo(bytes));
         }
     }
 
@@ -202,45 +212,49 @@ class ColdTopicsTest {
                 .sizeInBytes();
     }
 
+    /** Runs last, because group coordinators read the files on shard threads some time after a deletion. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void adminRequests() throws Throwable {
         TopicPartition partition = unusedTopic();
-        List<String> names = List.of(partition.topic());
-        ConfigResource config = new ConfigResource(ConfigResource.Type.TOPIC, partition.topic());
+        String topic = partition.topic();
+        List<String> names = List.of(topic);
+        ConfigResource config = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         String grown = unusedTopic().topic();
         try (Admin admin = node.admin()) {
-            whileCold(() -> admin.listTopics().names().get());
-            whileCold(() -> admin.describeTopics(names).allTopicNames().get());
-            whileCold(() -> admin.describeConfigs(List.of(config)).all().get());
-            whileCold(() -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+            whileCold(topic, () -> admin.listTopics().names().get());
+            whileCold(topic, () -> admin.describeTopics(names).allTopicNames().get());
+            whileCold(topic, () -> admin.describeConfigs(List.of(config)).all().get());
+            whileCold(topic, () -> admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
                     .all()
                     .get());
-            whileCold(() -> admin.listPartitionReassignments(Set.of(partition))
+            whileCold(topic, () -> admin.listPartitionReassignments(Set.of(partition))
                     .reassignments()
                     .get());
-            whileCold(() -> admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(0)))
+            whileCold(topic, () -> admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(0)))
                     .all()
                     .get());
-            whileCold(() -> admin.deleteConsumerGroupOffsets("g", Set.of(partition))
+            whileCold(topic, () -> admin.deleteConsumerGroupOffsets("g", Set.of(partition))
                     .all()
                     .get());
-            whileCold(() -> admin.createTopics(List.of(new NewTopic("new", 1, (short) 1)))
+            whileCold(topic, () -> admin.createTopics(List.of(new NewTopic("new", 1, (short) 1)))
                     .all()
                     .get());
-            whileCold(() -> admin.createPartitions(Map.of(grown, NewPartitions.increaseTo(2)))
+            whileCold(grown, () -> admin.createPartitions(Map.of(grown, NewPartitions.increaseTo(2)))
                     .all()
                     .get());
-            whileCold(() -> admin.deleteTopics(names).all().get());
+            whileCold(topic, () -> admin.deleteTopics(names).all().get());
         }
     }
 
     @Test
     void httpRequests() throws Throwable {
         String topic = unusedTopic().topic();
-        whileCold(() -> write(topic));
+        whileCold(topic, () -> write(topic));
         for (String path : List.of(
                 "", "?separator=1", "/" + topic, "/" + topic + "/partitions", "/" + topic + "/records?from=earliest")) {
-            whileCold(() -> assertThat(http.get("/v1/topics" + path).status()).isEqualTo(200));
+            whileCold(topic, () -> assertThat(http.get("/v1/topics" + path).status())
+                    .isEqualTo(200));
         }
     }
 }
