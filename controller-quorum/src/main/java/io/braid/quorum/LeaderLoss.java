@@ -2,11 +2,10 @@ package io.braid.quorum;
 
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.util.concurrent.CompletionException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -94,16 +93,19 @@ final class LeaderLoss implements RaftInterceptor {
 
     /** Returns whether a voter's port keeps a new connection open. A proxy in front of a dead process closes it. */
     static boolean isListening(Voter voter) {
+        return NodeRuntime.SYSTEM.names().resolve(voter.host()).exceptionally(unknown -> List.of()).join().stream()
+                .anyMatch(address -> isListening(new InetSocketAddress(address, voter.port())));
+    }
+
+    private static boolean isListening(InetSocketAddress address) {
         Socket socket = new Socket();
         try (socket) {
-            InetAddress address =
-                    NodeRuntime.SYSTEM.names().resolve(voter.host()).join().get(0);
-            socket.connect(new InetSocketAddress(address, voter.port()), CONNECT_TIMEOUT_MS);
+            socket.connect(address, CONNECT_TIMEOUT_MS);
             socket.setSoTimeout(READ_TIMEOUT_MS);
             return socket.getInputStream().read() >= 0;
         } catch (SocketTimeoutException e) {
             return socket.isConnected();
-        } catch (IOException | CompletionException e) {
+        } catch (IOException e) {
             return false;
         }
     }

@@ -5,7 +5,6 @@ import io.netty.handler.ssl.SslContext;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -112,15 +111,7 @@ public record ListenerCheck(Optional<Tls> tls, Optional<String> mechanism) {
     /** The address to probe. Each probe opens a new connection. */
     private record Listener(String host, int port, int timeoutMs) {
         private Socket connect() throws IOException {
-            Socket socket = new Socket();
-            try {
-                socket.setSoTimeout(timeoutMs);
-                socket.connect(new InetSocketAddress(host, port), timeoutMs);
-                return socket;
-            } catch (IOException e) {
-                socket.close();
-                throw e;
-            }
+            return Sockets.connect(host, port, timeoutMs);
         }
 
         /** Returns whether the listener responds to a ClientHello with a TLS record, even an alert. */

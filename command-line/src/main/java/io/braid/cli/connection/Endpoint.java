@@ -3,9 +3,8 @@ package io.braid.cli.connection;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.config.InvalidValueException;
 import io.braid.cli.console.CliException;
+import io.braid.client.network.Sockets;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -163,8 +162,9 @@ public enum Endpoint {
 
     /** Opens and closes a connection, and returns the reason if that fails. */
     public static Optional<String> probe(HostPort address, Duration timeout) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), (int) timeout.toMillis());
+        try {
+            Sockets.connect(address.host(), address.port(), (int) timeout.toMillis())
+                    .close();
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(e instanceof UnknownHostException ? "unknown host" : String.valueOf(e.getMessage()));

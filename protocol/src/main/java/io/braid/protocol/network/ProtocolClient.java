@@ -4,7 +4,6 @@ import io.braid.protocol.ApiCatalog;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -13,10 +12,13 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -44,15 +46,20 @@ public final class ProtocolClient implements RequestChannel {
         return connect(host, port, catalog, group, ConnectOptions.DEFAULT);
     }
 
-    /** Connects with the given client id, timeouts and TLS settings. The timeouts start once the host is resolved. */
+    /**
+     * Connects with the given client id, timeouts and TLS settings. The host's addresses are tried in order, each with the full
+     * connect timeout. If none accepts the connection, the future has the failure of the first.
+     */
     public static CompletableFuture<ProtocolClient> connect(
             String host, int port, ApiCatalog catalog, EventLoopGroup group, ConnectOptions options) {
         CompletableFuture<ProtocolClient> connected = new CompletableFuture<>();
         NodeRuntime.of(group)
                 .names()
                 .resolve(host)
-                .thenAccept(found ->
-                        open(host, new InetSocketAddress(found.get(0), port), catalog, group, options, connected))
+                .thenCompose(found -> tryEach(
+                        found,
+                        address ->
+                                open(host, new InetSocketAddress(address, port), catalog, group, options, connected)))
                 .exceptionally(wrapped -> {
                     Runnable fail = () -> connected.completeExceptionally(failure(host, port, wrapped.getCause()));
                     try {
@@ -65,7 +72,17 @@ public final class ProtocolClient implements RequestChannel {
         return connected;
     }
 
-    private static void open(
+    private static CompletableFuture<Void> tryEach(
+            List<InetAddress> addresses, Function<InetAddress, CompletableFuture<Void>> attempt) {
+        CompletableFuture<Void> first = attempt.apply(addresses.get(0));
+        return addresses.size() == 1
+                ? first
+                : first.exceptionallyCompose(unreachable ->
+                        tryEach(addresses.subList(1, addresses.size()), attempt).exceptionallyCompose(later -> first));
+    }
+
+    /** Returns a future that fails if the address does not accept the connection. Otherwise, completes {@code connected}. */
+    private static CompletableFuture<Void> open(
             String host,
             InetSocketAddress address,
             ApiCatalog catalog,
@@ -105,31 +122,32 @@ public final class ProtocolClient implements RequestChannel {
                 })
                 .disableResolver()
                 .connect(address);
+        CompletableFuture<Void> accepted = new CompletableFuture<>();
         channel.addListener(done -> {
-            if (!done.isSuccess()) {
-                connected.completeExceptionally(failure(host, port, done.cause()));
-                return;
+            settle(accepted, done);
+            if (done.isSuccess()) {
+                secured.whenComplete((nothing, cause) -> {
+                    if (cause == null) {
+                        connected.complete(new ProtocolClient(connection));
+                    } else {
+                        channel.channel().close();
+                        connected.completeExceptionally(failure(host, port, cause));
+                    }
+                });
             }
-            secured.whenComplete((nothing, cause) -> {
-                if (cause == null) {
-                    connected.complete(new ProtocolClient(connection));
-                } else {
-                    channel.channel().close();
-                    connected.completeExceptionally(failure(host, port, cause));
-                }
-            });
         });
+        return accepted;
     }
 
     private static IOException failure(String host, int port, Throwable cause) {
         return new IOException("cannot connect to " + host + ":" + port + ": " + cause.getMessage(), cause);
     }
 
-    private static void settle(CompletableFuture<Void> secured, Future<? super Channel> done) {
+    private static void settle(CompletableFuture<Void> result, Future<?> done) {
         if (done.isSuccess()) {
-            secured.complete(null);
+            result.complete(null);
         } else {
-            secured.completeExceptionally(done.cause());
+            result.completeExceptionally(done.cause());
         }
     }
 

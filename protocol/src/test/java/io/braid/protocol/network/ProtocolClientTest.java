@@ -92,6 +92,30 @@ class ProtocolClientTest {
     }
 
     @Test
+    void triesEachAddressOfAHost() throws Exception {
+        InetAddress live = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+        InetAddress dead = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+        InetAddress alsoDead = InetAddress.getByAddress(new byte[] {127, 0, 0, 3});
+        EventLoopGroup loop = NodeRuntime.SYSTEM
+                .withNames(host -> host.equals("up.invalid") ? List.of(dead, alsoDead, live) : List.of(dead, alsoDead))
+                .eventLoops("only", 1);
+        try (TestServer server = server(ProtocolClientTest::echo)) {
+            int port = server.server.localAddress().getPort();
+            try (ProtocolClient client = ProtocolClient.connect("up.invalid", port, EchoMessage.CATALOG, loop)
+                    .get(60, TimeUnit.SECONDS)) {
+                assertThat(send(client, new byte[1])).succeedsWithin(LONG);
+            }
+
+            assertThatThrownBy(() -> ProtocolClient.connect("down.invalid", port, EchoMessage.CATALOG, loop)
+                            .get(60, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(IOException.class)
+                    .hasMessageContainingAll("cannot connect to down.invalid:" + port, "127.0.0.2");
+        } finally {
+            loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
+    }
+
+    @Test
     void unorderedResponsesDoNotWaitAndMatchTheirRequests() throws Exception {
         BlockingQueue<RequestContext> held = new LinkedBlockingQueue<>();
         byte[] heldInOrder = {8};
