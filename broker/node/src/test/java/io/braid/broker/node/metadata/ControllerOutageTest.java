@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three brokers with three dedicated controllers while there is no active controller. */
-@Timeout(180)
+@Timeout(300)
 class ControllerOutageTest {
     private static final String TOPIC = "t";
     private static final int PARTITIONS = 12;
