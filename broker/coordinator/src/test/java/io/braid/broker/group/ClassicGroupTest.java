@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.coordinator.DeferredResponse;
 import io.braid.broker.group.CoreDriver.Sent;
+import io.braid.broker.group.api.OffsetFetchHandler;
 import io.braid.broker.group.api.SingleGroupHandlers;
 import io.braid.broker.group.api.SyncGroupHandler;
 import java.nio.charset.StandardCharsets;
@@ -14,10 +15,14 @@ import java.util.List;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the rules of the classic protocol. Test names cite the KIP that defines the rule. */
 class ClassicGroupTest {
@@ -72,6 +77,21 @@ class ClassicGroupTest {
                 .isZero();
         assertThat(handler.failure((short) 4, request, Errors.NOT_COORDINATOR).errorCode())
                 .isEqualTo(Errors.NOT_COORDINATOR.code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"COORDINATOR_LOAD_IN_PROGRESS, REBALANCE_IN_PROGRESS", "NOT_COORDINATOR, NOT_COORDINATOR"})
+    void syncFailsWithAnErrorThatClientsRetry(Errors cause, Errors expected) {
+        var response = new SyncGroupHandler(null, null).failure((short) 5, new SyncGroupRequestData(), cause);
+        assertThat(Errors.forCode(response.errorCode())).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9, NOT_COORDINATOR", "10, COORDINATOR_NOT_AVAILABLE"})
+    void offsetFetchFailsWithAnErrorThatClientsRetry(short version, Errors expected) {
+        var request = new OffsetFetchRequestData().setGroups(List.of(new OffsetFetchRequestGroup()));
+        var response = new OffsetFetchHandler(null, null).failure(version, request, Errors.COORDINATOR_NOT_AVAILABLE);
+        assertThat(Errors.forCode(response.groups().get(0).errorCode())).isEqualTo(expected);
     }
 
     @Test

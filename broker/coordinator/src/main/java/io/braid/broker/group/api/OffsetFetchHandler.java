@@ -28,6 +28,9 @@ public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
         implements ChargingHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final int BATCHED_VERSION = 8;
 
+    /** Java consumers before 3.9, which use older versions, treat COORDINATOR_NOT_AVAILABLE as fatal. */
+    private static final int NOT_AVAILABLE_VERSION = 10;
+
     @Override
     public CompletableFuture<OffsetFetchResponseData> respond(
             Caller caller, short version, OffsetFetchRequestData request, ResponseMemory memory) {
@@ -43,12 +46,11 @@ public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
     private CompletableFuture<OffsetFetchResponseGroup> fetch(
             Caller caller, short version, OffsetFetchRequestGroup group, boolean stable) {
         if (!GroupAccess.allows(authorizer, caller, AclOperation.DESCRIBE, group.groupId())) {
-            return CompletableFuture.completedFuture(
-                    OffsetFetchResponse.groupError(group, Errors.GROUP_AUTHORIZATION_FAILED, version));
+            return CompletableFuture.completedFuture(groupError(group, Errors.GROUP_AUTHORIZATION_FAILED, version));
         }
         Predicate<String> topics = GroupAccess.topics(authorizer.quietly(), caller, AclOperation.DESCRIBE);
         return groups.fetch(group, GroupAccess.info(caller, version), topics, stable)
-                .exceptionally(thrown -> OffsetFetchResponse.groupError(group, Errors.forException(thrown), version));
+                .exceptionally(thrown -> groupError(group, Errors.forException(thrown), version));
     }
 
     @Override
@@ -56,8 +58,13 @@ public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
         return response(
                 version,
                 requestedGroups(version, request).stream()
-                        .map(group -> OffsetFetchResponse.groupError(group, error, version))
+                        .map(group -> groupError(group, error, version))
                         .toList());
+    }
+
+    private static OffsetFetchResponseGroup groupError(OffsetFetchRequestGroup group, Errors error, short version) {
+        boolean fatal = error == Errors.COORDINATOR_NOT_AVAILABLE && version < NOT_AVAILABLE_VERSION;
+        return OffsetFetchResponse.groupError(group, fatal ? Errors.NOT_COORDINATOR : error, version);
     }
 
     private static List<OffsetFetchRequestGroup> requestedGroups(short version, OffsetFetchRequestData request) {

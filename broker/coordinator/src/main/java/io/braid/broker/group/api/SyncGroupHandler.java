@@ -28,8 +28,10 @@ public record SyncGroupHandler(GroupCoordinator groups, Authorizer authorizer)
         return groups.sync(request, GroupAccess.info(caller, version));
     }
 
+    /** Makes the member rejoin if the coordinator is loading, because clients treat that error as fatal. */
     @Override
     public SyncGroupResponseData failure(short version, SyncGroupRequestData request, Errors error) {
-        return new SyncGroupResponseData().setErrorCode(error.code());
+        boolean loading = error == Errors.COORDINATOR_LOAD_IN_PROGRESS;
+        return new SyncGroupResponseData().setErrorCode((loading ? Errors.REBALANCE_IN_PROGRESS : error).code());
     }
 }
