@@ -121,10 +121,10 @@ class ClientArchitectureTest {
             .that()
             .resideInAPackage(CLIENT)
             .and()
-            .haveNameNotMatching(".*[.]ListenerCheck([$].*)?")
+            .haveNameNotMatching(".*[.](ListenerCheck|Sockets)([$].*)?")
             .should()
             .dependOnClassesThat()
-            .haveNameMatching("java.net.(InetAddress|InetSocketAddress|Socket)|io.netty.bootstrap.*");
+            .haveNameMatching("java.net.(InetAddress|InetSocketAddress|Socket)|io.netty.bootstrap.*|.*[.]Sockets");
 
     @ArchTest
     static final ArchRule otherClientCodeDoesNotDependOnTheProducer = noClasses()
