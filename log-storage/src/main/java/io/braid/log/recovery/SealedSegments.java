@@ -49,14 +49,14 @@ final class SealedSegments {
         if (read.isEmpty()) {
             IndexRepair.sorted(segment, segments, logTag, (position, reason) -> {
                 incomplete.add(new SegmentManifest.Lost(named.firstOrdinal(), named.lastOrdinal()));
-                report.corruption(named.firstLsn(), named.endLsn(), file, position, reason);
+                report.lost(named.firstLsn(), named.endLsn(), file, position, reason);
             });
         }
         return segment;
     }
 
     private IndexRepair.CorruptionListener corruption(SegmentManifest.Sorted named, Path file) {
-        return (position, reason) -> report.corruption(named.firstLsn(), named.endLsn(), file, position, reason);
+        return (position, reason) -> report.lost(named.firstLsn(), named.endLsn(), file, position, reason);
     }
 
     /** Returns the opened segments that lost batches and have no index that shows which ones. */
