@@ -273,7 +273,7 @@ public final class SharedLog implements AutoCloseable {
 
     private LogSnapshot snapshot(OpenArchive objects) {
         return new LogSnapshot(
-                context.files(), pins, segments, manifest.current(), objects, nextLsn(), applier.commitLsn());
+                context, tail.logTag(), pins, segments, manifest.current(), objects, nextLsn(), applier.commitLsn());
     }
 
     /**

@@ -348,6 +348,7 @@ final class ArchivedShard implements AutoCloseable {
                 settle(0);
                 snapshot = leader.log().snapshotForMove();
             }
+            snapshot.orElseThrow().verify();
             install(snapshot.orElseThrow());
             replicas.remove(this);
             electUncleanly(this);

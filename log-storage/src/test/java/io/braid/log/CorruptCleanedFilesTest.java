@@ -217,6 +217,7 @@ class CorruptCleanedFilesTest {
         LogFixture.copy(origin, copy);
         try (LogFixture log = new LogFixture(copy, CONFIG)) {
             log.corrupted = true;
+            log.verify();
             for (PartitionKey key : keys()) {
                 liveBytes += read(log, key).bytes;
             }
@@ -245,6 +246,10 @@ class CorruptCleanedFilesTest {
             if (first.records > 0) {
                 assertThat(first.errors + log.events.corruptions.size()).isPositive();
                 assertThat(problems).isNotEmpty();
+                assertThat(first.errors > 0 || log.log.lostEntries().isPresent())
+                        .as("the reads fail, or the replica leaves the ISR")
+                        .isTrue();
+                FileCorruption.assertCannotBeMoved(log);
             }
         } else {
             assertThat(first.records).as("records that are not served").isZero();

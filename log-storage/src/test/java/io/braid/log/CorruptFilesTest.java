@@ -115,6 +115,9 @@ class CorruptFilesTest {
                 assertThat(first.errors + log.events.corruptions.size() + log.events.lostTails.size())
                         .isPositive();
             }
+            if (first.missing > 0 && corrupt.toString().endsWith(".log")) {
+                FileCorruption.assertCannotBeMoved(log);
+            }
         }
         Map<Integer, byte[]> added = new TreeMap<>();
         for (int partition = 0; partition < PARTITIONS; partition++) {

@@ -1,6 +1,7 @@
 package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.braid.log.config.LogConfig;
 import io.braid.log.inspect.LogProblem;
@@ -64,6 +65,13 @@ record FileCorruption(Path file, String what, Action action) {
                 LogFixture.delete(copy);
             }
         });
+    }
+
+    /** Asserts that a log which cannot serve some batches has noticed that in recovery, or rejects a move. */
+    static void assertCannotBeMoved(LogFixture log) {
+        if (log.log.lostEntries().isEmpty()) {
+            assertThatIOException().isThrownBy(log::verify);
+        }
     }
 
     private Optional<LogFixture> open(Path directory, LogConfig config) {

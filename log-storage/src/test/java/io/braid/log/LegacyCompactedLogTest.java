@@ -55,6 +55,7 @@ class LegacyCompactedLogTest {
         assertThat(Problems.in(path)).isEmpty();
         try (LogFixture log = new LogFixture(path, LogFixture.SMALL)) {
             assertThat(log.log.segments().compacted().members()).hasSize(6);
+            log.verify();
             assertThat(contents(log)).isEqualTo(expected);
             log.reopen();
             assertThat(contents(log)).isEqualTo(expected);

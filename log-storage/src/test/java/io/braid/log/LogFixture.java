@@ -228,6 +228,13 @@ final class LogFixture implements AutoCloseable {
         }
     }
 
+    /** Verifies the sealed segments, as a leader does before a move. */
+    void verify() throws IOException {
+        try (var snapshot = log.snapshot()) {
+            snapshot.verify();
+        }
+    }
+
     static void copy(Path from, Path to) {
         try {
             if (Files.isDirectory(from)) {

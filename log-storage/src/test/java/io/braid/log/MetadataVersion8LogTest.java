@@ -48,6 +48,7 @@ class MetadataVersion8LogTest {
         assertThat(Problems.in(path)).isEmpty();
         try (LogFixture log = new LogFixture(path, LogFixture.SMALL)) {
             assertThat(log.log.segments().all().get(0).isSorted()).isTrue();
+            log.verify();
             assertThat(contents(log)).hasSize(100).isEqualTo(expected);
             LogOffsets offsets = log.log.entries().offsets();
             long end = offsets.of(log.log.nextLsn());

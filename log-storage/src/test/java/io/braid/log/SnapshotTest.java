@@ -62,6 +62,7 @@ class SnapshotTest {
         follower.log.close();
         try (LogSnapshot snapshot = leader.log.snapshot();
                 SnapshotInstall install = follower.directory.install(0, snapshot.manifest(), step)) {
+            snapshot.verify();
             SnapshotCopy.all(snapshot, install);
             install.finish();
         }

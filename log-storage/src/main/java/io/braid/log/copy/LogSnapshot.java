@@ -5,6 +5,7 @@ import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.RemoteObject;
 import io.braid.log.segment.FilePins;
@@ -39,6 +40,8 @@ import java.util.zip.CRC32C;
 public final class LogSnapshot implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
 
+    private final LogContext context;
+    private final int logTag;
     private final LogFiles files;
     private final FilePins pins;
     private final long endLsn;
@@ -72,7 +75,8 @@ public final class LogSnapshot implements AutoCloseable {
 
     /** Pins the files. Must be called on the shard thread. */
     public LogSnapshot(
-            LogFiles files,
+            LogContext context,
+            int logTag,
             FilePins pins,
             SegmentSet all,
             SegmentManifest named,
@@ -81,7 +85,9 @@ public final class LogSnapshot implements AutoCloseable {
             long commitLsn) {
         this.named = named;
         this.archive = archive;
-        this.files = files;
+        this.context = context;
+        this.logTag = logTag;
+        this.files = context.files();
         this.pins = pins;
         this.endLsn = endLsn;
         this.commitLsn = Math.min(commitLsn, endLsn);
@@ -159,6 +165,22 @@ public final class LogSnapshot implements AutoCloseable {
             manifest = new SnapshotManifest(endLsn, found);
         }
         return manifest;
+    }
+
+    /**
+     * Verifies the entries of the sealed segments, because a file's CRC also matches a file that was already corrupt. Each
+     * segment is read only once, because later corruption changes the CRC of its file. Blocks.
+     *
+     * @throws IOException if an entry is corrupt
+     */
+    public synchronized void verify() throws IOException {
+        manifest();
+        for (Segment segment : segments) {
+            if (segment.hasFileCrc() && !segment.isVerified()) {
+                new SegmentCheck(context, logTag, segment).run();
+                segment.onVerified();
+            }
+        }
     }
 
     /**

@@ -61,6 +61,7 @@ public final class Segment {
     /** The CRC32C of a sealed segment's file, or {@link #NO_CRC} until it is first needed. */
     private volatile long fileCrc = NO_CRC;
 
+    private volatile boolean verified;
     private volatile long deletedByMs = Long.MAX_VALUE;
     private volatile InMemory inMemory;
     private volatile SegmentInfo info;
@@ -363,6 +364,15 @@ public final class Segment {
 
     public void fileCrc(int crc32c) {
         fileCrc = Integer.toUnsignedLong(crc32c);
+    }
+
+    /** Returns whether all entries were intact after {@link #fileCrc} had been computed. */
+    public boolean isVerified() {
+        return verified;
+    }
+
+    public void onVerified() {
+        verified = true;
     }
 
     /** Releases the files. Readers that have retained them can continue. */

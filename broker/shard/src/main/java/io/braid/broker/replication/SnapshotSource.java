@@ -64,8 +64,7 @@ final class SnapshotSource implements AutoCloseable {
     void open(RequestContext context, ShardImage shard) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
         int brokerId = request.follower().brokerId();
-        boolean forMove = !Collections.disjoint(shard.removing(), shard.isr());
-        var unused = logs.snapshot(request.shardId(), forMove).whenComplete((snapshot, failure) -> {
+        var unused = logs.snapshot(request.shardId(), replacesReplica(shard)).whenComplete((snapshot, failure) -> {
             if (failure == null) {
                 read(context, () -> opened(brokerId, shard, snapshot), ReplicaSnapshotResponse::failed);
             } else {
@@ -75,10 +74,18 @@ final class SnapshotSource implements AutoCloseable {
         });
     }
 
+    /** Returns whether an in-sync replica will be deleted once the copy has caught up. */
+    private static boolean replacesReplica(ShardImage shard) {
+        return !Collections.disjoint(shard.removing(), shard.isr());
+    }
+
     private ApiMessage opened(int brokerId, ShardImage shard, LogSnapshot snapshot) throws IOException {
         SnapshotManifest manifest;
         try {
             manifest = snapshot.manifest();
+            if (replacesReplica(shard) && shard.isr().size() > 1) {
+                snapshot.verify(); // Otherwise, moves could replace every intact replica with a corrupt copy.
+            }
         } catch (IOException | RuntimeException e) {
             snapshot.close();
             throw e;
