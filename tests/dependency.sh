@@ -31,7 +31,7 @@ else
 fi
 (cd "$work/braid" && build -Dquick -Dmaven.test.skip=true -pl "$modules" -am install) || fail "cannot install $modules"
 rm -rf "$work/braid"
-if grep -q software.amazon "$work/repository/io/braid/braid-junit/$version/braid-junit-$version.jar"; then
+if grep -qF software.amazon.awssdk "$work/repository/io/braid/braid-junit/$version/braid-junit-$version.jar"; then
   fail "the JUnit extension bundles the AWS SDK"
 fi
 cp -r "$root/tests/dependency" "$work/project"
