@@ -8,12 +8,18 @@ import io.braid.broker.node.NumberedRecords;
 import io.braid.broker.node.ReplicaContents;
 import io.braid.broker.node.ScatteredKey;
 import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
+import io.braid.log.SharedLog;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -179,6 +185,73 @@ class ShardMovesTest {
                 records.awaitAcks(records.acks() + 200);
                 records.finish();
                 records.check(client);
+            }
+        }
+    }
+
+    @Test
+    void moveKeepsAnIntactReplicaWhileTheLeaderIsCorrupt() throws Exception {
+        cluster = TestCluster.inThisJvm(
+                data,
+                3,
+                "shards.per.pool",
+                "1",
+                "default.replication.factor",
+                "2",
+                "log.segment.bytes",
+                "1048576",
+                "log.retention.check.interval.ms",
+                "100");
+        try (var closing = cluster) {
+            cluster.createTopic(TOPIC, PARTITIONS, Map.of());
+            cluster.awaitInSync(TOPIC, 2);
+            int leader = cluster.leader(TOPIC);
+            int follower =
+                    replicas().stream().filter(id -> id != leader).findFirst().orElseThrow();
+            int target = 6 - leader - follower;
+            Properties client = NumberedRecords.resilientClient(cluster.bootstrap());
+            deleteFirstSegment(leader, client);
+            try (NumberedRecords records = new NumberedRecords(client, TOPIC, PARTITIONS, 1, 1000)) {
+                records.start();
+                records.awaitAcks(6_000);
+                records.finish();
+                corruptLastSealedSegment(leader);
+
+                done("shards", "move", "0", "--from", "" + follower, "--onto", "" + target);
+                TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
+                POLL.untilAsserted(() -> assertThat(http.get("/metrics").text())
+                        .as("the leader rejects the copy repeatedly")
+                        .containsPattern("braid_log_damages_total\\S* ([2-9]|\\d\\d)"));
+                cluster.await(TOPIC, p -> ids(p.isr()).equals(Set.of(leader, follower)));
+
+                cluster.stop(leader);
+                cluster.await(TOPIC, p -> ids(p.isr()).contains(target));
+                records.check(client);
+            }
+        }
+    }
+
+    /** Makes a new replica copy a snapshot, because it can no longer fetch the first entries. */
+    private void deleteFirstSegment(int leader, Properties client) throws Exception {
+        cluster.createTopic("deleted", PARTITIONS, Map.of());
+        try (NumberedRecords records = new NumberedRecords(client, "deleted", PARTITIONS, 1, 1000)) {
+            records.start();
+            records.awaitAcks(6_000);
+            records.finish();
+        }
+        cluster.admin().deleteTopics(List.of("deleted")).all().get();
+        POLL.until(() -> NodeInternals.inspect(cluster.node(leader).node(), 0, SharedLog::startLsn)
+                        .orElseThrow()
+                > 0);
+    }
+
+    private void corruptLastSealedSegment(int node) throws Exception {
+        try (Stream<Path> files = Files.walk(cluster.data(node).resolve("shards/0"))) {
+            Path last = files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+            try (FileChannel channel = FileChannel.open(last, StandardOpenOption.WRITE)) {
+                channel.write(StandardCharsets.UTF_8.encode("corrupt"), channel.size() / 2);
             }
         }
     }
