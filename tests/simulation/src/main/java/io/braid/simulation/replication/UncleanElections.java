@@ -11,6 +11,7 @@ import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -51,14 +52,19 @@ public final class UncleanElections extends Actor implements Workload {
                 : List.of();
     }
 
-    /** Lets the leader commit alone, and then replaces it with its outdated follower. */
+    /**
+     * Lets the leader commit alone, and then replaces it with its outdated follower. If an operator moves the shard meanwhile,
+     * a new replica may become the leader instead.
+     */
     private SimProcess.Task elect(SeededRandom random) throws Exception {
         Machine leader = cluster.machine(shard().leader());
         Machine follower =
                 cluster.machine(shard().replicas().get(1 - shard().replicas().indexOf(leader.id)));
+        BooleanSupplier newReplicaLeads =
+                () -> !List.of(ShardImage.NO_LEADER, leader.id, follower.id).contains(shard().leader());
 
         follower.stop();
-        world.await("the leader to commit alone", () -> shard().isr().equals(List.of(leader.id)));
+        world.await("the follower to leave the ISR", () -> !shard().isr().contains(follower.id));
         Thread.sleep(random.between(300, 1_000));
         if (random.oneIn(5)) {
             leader.process().pause();
@@ -67,10 +73,12 @@ public final class UncleanElections extends Actor implements Workload {
         }
         follower.start();
         world.await(
-                "the shard to lose its leader", () -> shard().leader() == ShardImage.NO_LEADER && follower.isServing());
+                "the shard to lose its leader",
+                () -> newReplicaLeads.getAsBoolean()
+                        || (shard().leader() == ShardImage.NO_LEADER && follower.isServing()));
         world.await("the unclean election", () -> {
             cluster.topics.submit(new Command.ElectLeaders(Command.Election.UNCLEAN, List.of(shard().id())), random);
-            return shard().leader() == follower.id;
+            return shard().leader() == follower.id || newReplicaLeads.getAsBoolean();
         });
         return () -> {
             leader.process().resume();
