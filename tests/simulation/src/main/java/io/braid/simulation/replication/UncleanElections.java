@@ -26,7 +26,9 @@ public final class UncleanElections extends Actor implements Workload {
 
     public UncleanElections(Cluster cluster) {
         super(cluster);
-        enabled = Stream.of("moves", "archive", "operators").noneMatch(world::has);
+        boolean defaultsToTwoReplicas = world.has("placement") && cluster.machines.size() == 3;
+        enabled = !defaultsToTwoReplicas
+                && Stream.of("moves", "archive", "operators").noneMatch(world::has);
     }
 
     @Override
@@ -53,13 +55,13 @@ public final class UncleanElections extends Actor implements Workload {
     }
 
     /**
-     * Lets the leader commit alone, and then replaces it with its outdated follower. If an operator moves the shard meanwhile,
-     * a new replica may become the leader instead.
+     * Lets the leader commit alone, and then replaces it with its outdated follower. If an operator moves the shard or adds
+     * replicas, a new replica may become the leader instead.
      */
     private SimProcess.Task elect(SeededRandom random) throws Exception {
         Machine leader = cluster.machine(shard().leader());
         Machine follower =
-                cluster.machine(shard().replicas().get(1 - shard().replicas().indexOf(leader.id)));
+                cluster.machine(shard().replicas().get(shard().replicas().get(0) == leader.id ? 1 : 0));
         BooleanSupplier newReplicaLeads =
                 () -> !List.of(ShardImage.NO_LEADER, leader.id, follower.id).contains(shard().leader());
 

@@ -108,7 +108,7 @@ public enum Feature {
     PLACEMENT(PlacementWorkload::new),
     /**
      * An outdated replica replaces a leader that has committed alone, and faults destroy the last copy of that shard. It
-     * does nothing together with moves, the archive or operators.
+     * does nothing together with moves, the archive or operators, or with placement on three nodes.
      *
      * <p>Checks: the replicas converge, a fault loses only entries that no replica still has, and other shards lose nothing.
      */
