@@ -672,9 +672,12 @@ public final class ShardReplica {
         }
     }
 
-    /** Describes the log for a {@link LogComparison}. Returns empty unless the ISR is empty. */
+    /**
+     * Describes the log for a {@link LogComparison}. Returns empty unless the ISR is empty. The winner becomes the only ISR
+     * member, so a log must first be as durable as the flush mode requires.
+     */
     public Optional<ReplicaLog> describeLog(boolean hasGap) {
-        if (assignment == null || !assignment.inSync().isEmpty()) {
+        if (assignment == null || !assignment.inSync().isEmpty() || ownLsn() < store.nextLsn()) {
             return Optional.empty();
         }
         EpochTable table = store.epochs();

@@ -85,6 +85,21 @@ class FollowingReplicaTest {
     }
 
     @Test
+    void withGroupFlushOnlyAFlushedLogCanWinARecoveryElection() throws Exception {
+        ShardReplica forcing = ReplicaFixture.replica(2, store, FlushMode.GROUP);
+        assign(1, 5, 1);
+        forcing.assign(f.assignment(1, 5, 1), f.nowMs);
+        f.write(first, TestBatches.plain(0, 1, 0));
+        f.follow(first, firstStore, forcing, 2);
+
+        forcing.assign(f.assignment(-1, 6), f.nowMs);
+        assertThat(forcing.describeLog(false)).isEmpty();
+        store.force();
+
+        assertThat(forcing.describeLog(false).orElseThrow().end().endLsn()).isEqualTo(2);
+    }
+
+    @Test
     void formerLeaderTruncatesUnreplicatedEntries() throws Exception {
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
