@@ -33,7 +33,9 @@ final class ShardOracle extends Actor {
     private EpochTable epochs = new EpochTable();
     private long commitLsn;
     private int uncleanEpoch = -1;
-    private int lostInEpoch = -1;
+
+    /** The commit LSN before a fault destroyed a last copy. Leaders of any later epoch may still send it to their followers. */
+    private long forgottenLsn;
 
     private record Replica(SharedLog log, ShardReplica core, InSyncWithdrawal withdrawal) {
         @Override
@@ -90,6 +92,7 @@ final class ShardOracle extends Actor {
     void onUncleanElection(int leaderEpoch) {
         uncleanEpoch = leaderEpoch;
         commitLsn = 0;
+        forgottenLsn = 0;
     }
 
     /** Returns the number of committed entries that some replica would still have after a fault on one machine. */
@@ -138,8 +141,8 @@ final class ShardOracle extends Actor {
     void onStruck(ShardImage shard, Machine struck, Copies.Loss loss) {
         if (!survives(shard, struck, loss)) {
             world.tally.count("last copies destroyed");
+            forgottenLsn = Math.max(forgottenLsn, commitLsn);
             commitLsn = survivingLsn(shard, struck, loss);
-            lostInEpoch = shard.leaderEpoch();
         }
         Replica replica = replicas.get(struck.id);
         if (replica != null) {
@@ -151,7 +154,7 @@ final class ShardOracle extends Actor {
     void onCommit(Machine machine, ShardImage shard, SharedLog log, long lsn) {
         int leaderEpoch = replicas.get(machine.id).core.leaderEpoch();
         if (leaderEpoch < uncleanEpoch
-                || (leaderEpoch <= lostInEpoch
+                || (lsn <= forgottenLsn
                         && lsn > commitLsn
                         && !replicas.get(machine.id).core.leads())) {
             return;
