@@ -88,17 +88,31 @@ class CompactionTest extends CompactedLog {
         assertThat(log.log.lostEntries()).isEmpty();
     }
 
-    @Test
-    void absorbedRunIsKeptForAPartitionThatALimitStopped() throws IOException {
-        append(0, record("a", "1"));
-        compact();
-        append(0, Keyed.unreadable(1));
+    /** An erasure waits until the absorbed segments are gone. */
+    @ParameterizedTest
+    @CsvSource({"mapping", "rewriting"})
+    void absorbedRunIsReplacedAlthoughALimitStopsOneOfItsPartitions(String phase) throws IOException {
+        append(0, record("b", "1"));
+        append(0, record("d", "1"));
+        append(0, Keyed.unreadableAtEnd(2, record("a", "old"), record("x", "1")));
+        append(0, record("y", "1"));
+        append(1, record("c", "1"));
+        assertThat(compact().skipped()).isEmpty();
+        Path absorbed = shard().resolve("sorted-0000000001.log");
+        assertThat(absorbed).exists();
+        if (phase.equals("mapping")) {
+            append(0, Keyed.unreadable(5));
+        } else {
+            append(0, record("a", "new"), record("d", "2"));
+        }
         append(1, record("c", "x".repeat(1000)));
+        List<String> before = records(0);
 
         assertThat(compact().skipped()).hasSize(1);
 
         log.reopen();
-        assertThat(records(0)).containsExactly("0:a=1", "1:a=old");
+        assertThat(records(0)).isEqualTo(before);
+        assertThat(absorbed).doesNotExist();
     }
 
     @ParameterizedTest

@@ -87,9 +87,14 @@ final class CompactedRun implements AutoCloseable {
 
     /** Adds the compacted batches of the source's current partition unchanged, and returns their size. */
     long copy(PartitionSource source) throws IOException {
-        long before = bytes;
         begin(source.key(), source.state().copy());
-        source.forEach(source.state().logStartOffset(), source.dirtyOffset(), batch -> {
+        return copyFrom(source, 0);
+    }
+
+    /** Like {@link #copy}, but continues the current partition at an offset. */
+    long copyFrom(PartitionSource source, long offset) throws IOException {
+        long before = bytes;
+        source.forEach(Math.max(offset, source.state().logStartOffset()), source.dirtyOffset(), batch -> {
             add(source.lsn(), batch);
             return true;
         });

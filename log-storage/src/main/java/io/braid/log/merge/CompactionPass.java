@@ -44,7 +44,6 @@ final class CompactionPass implements AutoCloseable {
     /** The segments that the entire run replaces. Empty until only the last segment remains to be completed. */
     private Set<Segment> replaced = Set.of();
 
-    private boolean leftCleanBatches;
     private int allChanges;
     private long completedBytes;
     private int partitions;
@@ -98,14 +97,14 @@ final class CompactionPass implements AutoCloseable {
         for (; key != null && allChanges < MAX_CHANGES; key = keys.next()) {
             PartitionJob job = source.moveTo(key) ? erasures.jobs().getOrDefault(key, candidates.job()) : null;
             if (job != null) {
-                if (!compact(job, erasures)) {
+                if (!compact(job, erasures, obsolete)) {
                     candidates.repeat();
                 }
             } else if (source.isCleanIn(obsolete)) {
                 bytesRead += run.copy(source);
             }
         }
-        if (key == null && !leftCleanBatches) {
+        if (key == null) {
             obsolete.removeIf(segment -> segment.indexHealth() != Segment.IndexHealth.GOOD); // the walk may skip those
             replaced = obsolete;
         }
@@ -114,7 +113,7 @@ final class CompactionPass implements AutoCloseable {
     }
 
     /** Compacts the source's current partition. Returns false if its keys did not fit in the map. */
-    private boolean compact(PartitionJob job, CopyErasures erasures) throws IOException {
+    private boolean compact(PartitionJob job, CopyErasures erasures, Set<Segment> obsolete) throws IOException {
         map.clear();
         LatestRecordSelector latest = new LatestRecordSelector(
                 map,
@@ -132,8 +131,8 @@ final class CompactionPass implements AutoCloseable {
         long endOffset = latest.map(source.dirtyOffset(), job.limitOffset());
         latest.select(nowMs, job.topic().deleteRetentionMs());
         progress = new Progress();
+        run.begin(source.key(), source.state().copy());
         if (erases || endOffset > source.dirtyOffset()) {
-            run.begin(source.key(), source.state().copy());
             source.forEach(source.state().logStartOffset(), endOffset, batch -> write(latest, batch));
         }
         if (latest.isBlocked() && skipped.size() < MAX_SKIPPED) {
@@ -146,9 +145,13 @@ final class CompactionPass implements AutoCloseable {
         recordsRead += latest.recordsRead();
         recordsKept += latest.recordsKept();
         partitions += progress.endOffset >= 0 && !latest.isPartial() ? 1 : 0;
-        leftCleanBatches |= progress.endOffset < source.dirtyOffset();
+        long writtenEnd = progress.endOffset;
         recordChange();
         progress = null;
+        if (writtenEnd < source.dirtyOffset() && source.isCleanIn(obsolete)) {
+            // A blocked partition must not keep the absorbed segments, which may contain erased records.
+            bytesRead += run.copyFrom(source, writtenEnd);
+        }
         return !latest.isPartial();
     }
 
