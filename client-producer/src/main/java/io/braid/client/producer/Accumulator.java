@@ -144,6 +144,13 @@ final class Accumulator {
         }
     }
 
+    /** Also restarts the batches that were numbered for the deleted topic. */
+    private void restartIfRecreated(PartitionState state) {
+        if (state.inFlight == 0 && state.detectRecreation() && state.identity.id() >= 0 && !identity.transactional()) {
+            resetSequences(state);
+        }
+    }
+
     private void bumpEpoch() {
         identity(identity.isLast() ? ProducerIdentity.NONE : identity.next());
     }
@@ -477,6 +484,7 @@ final class Accumulator {
             if (state.retries != null) {
                 settleRetries(state, sentTo, nowNs);
             }
+            restartIfRecreated(state);
         }
         if (state.idle()) {
             pending.remove(state);
@@ -626,6 +634,7 @@ final class Accumulator {
     }
 
     private void followLeader(PartitionState state) {
+        restartIfRecreated(state);
         Lane lane = lanes.to(leader(state.topic, state.partition));
         if (lane != state.lane) {
             move(state, lane);

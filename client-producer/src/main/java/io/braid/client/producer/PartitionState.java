@@ -1,5 +1,7 @@
 package io.braid.client.producer;
 
+import org.apache.kafka.common.Uuid;
+
 /**
  * A partition with unacknowledged records. Guarded by the producer's lock.
  *
@@ -22,6 +24,7 @@ final class PartitionState {
     int inFlight;
     boolean conditionInFlight; // a conditional batch is in flight
     ProducerIdentity identity = ProducerIdentity.NONE;
+    private Uuid topicId; // the incarnation of the topic to which the sequence numbers belong
     int nextSequence;
     int lastAcknowledged = -1; // the highest acknowledged sequence number of this identity, or -1
     boolean listed; // in the lane's ready list or among the delayed partitions
@@ -34,6 +37,21 @@ final class PartitionState {
         this.topic = topic;
         this.partition = partition;
         this.lane = lane;
+        this.topicId = topic.route().id();
+    }
+
+    /**
+     * Records the topic's current id. Returns whether the topic was re-created and the queued batches can get new sequence
+     * numbers, because none of them may have been appended. No batch may be in flight.
+     */
+    boolean detectRecreation() {
+        Uuid before = topicId;
+        topicId = topic.route().id();
+        boolean restart = !before.equals(topicId);
+        for (Batch b = head; restart && b != null; b = b.next) {
+            restart = !b.inDoubt;
+        }
+        return restart;
     }
 
     long key() {
