@@ -19,6 +19,7 @@ import io.braid.log.store.StoreOperation;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -105,6 +106,37 @@ class BackupExpiryTest {
                 .hasMessage("down");
         assertThat(store.keys().contains(keys.get(3))).isEqualTo(store.keys().containsAll(keys));
         expire(0, () -> {});
+        assertThat(store.keys()).isEmpty();
+    }
+
+    /** An erasure waits for an attempt that seems to be running. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4})
+    void youngPointWhoseDeletionFailedPartwayIsNotMistakenForARunningAttempt(int failingRequest) throws StoreException {
+        attempt(2_000, true);
+        ExpiryRules rules = new ExpiryRules(new PointRetention(1_000, 0, 0), false);
+        AtomicInteger requests = new AtomicInteger();
+        ObjectStore failing = new InterceptingStore(store) {
+            @Override
+            protected void intercept(StoreOperation operation, InterceptingStore.Request request)
+                    throws StoreException {
+                request.send();
+            }
+
+            @Override
+            public void delete(Collection<String> keys) throws StoreException {
+                if (requests.incrementAndGet() == failingRequest) {
+                    store.delete(keys.stream().limit(1).toList());
+                    throw new StoreException(StoreException.Kind.UNAVAILABLE, "down");
+                }
+                store.delete(keys);
+            }
+        };
+        assertThatThrownBy(() -> new BackupExpiry(failing, "c", rules).run(List.of(7), NOW_MS))
+                .hasMessage("down");
+
+        new BackupExpiry(store, "c", rules).run(List.of(7), NOW_MS);
+
         assertThat(store.keys()).isEmpty();
     }
 
