@@ -1,6 +1,7 @@
 package io.braid.broker.archive.backup;
 
 import io.braid.broker.archive.point.Damage;
+import io.braid.broker.archive.point.Holds;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoint;
@@ -260,6 +261,7 @@ public final class Backups implements Component {
             boolean keepsNewest = !compared || (intervalMs >= 0 && intervalMs <= retention.allMs());
             List<Integer> shardIds = new ArrayList<>(removed.sweep(store(), image, nowMs));
             image.shards().forEach(shard -> shardIds.add(shard.id()));
+            new Holds(store(), image.clusterId()).releaseEnded(image.restores().all());
             new BackupExpiry(store(), image.clusterId(), new ExpiryRules(retention, keepsNewest)).run(shardIds, nowMs);
             for (Command removal : new ArrivalMarks(image).removals()) {
                 var unused = node.metadata().submit(removal); // The next expiry retries a failure.

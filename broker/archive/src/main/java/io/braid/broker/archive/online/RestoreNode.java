@@ -1,6 +1,7 @@
 package io.braid.broker.archive.online;
 
 import io.braid.broker.archive.backup.Backups;
+import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.Holds;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.config.NodeConfig;
@@ -81,26 +82,21 @@ public record RestoreNode(
 
     private void hold(Restore restore, Duration time) throws IOException {
         PointId point = new PointId(image().clusterId(), restore.point());
-        holds().hold(point, holdName(restore), runtime.wallMs() + time.toMillis());
+        holds().hold(point, Hold.nameOf(restore), runtime.wallMs() + time.toMillis());
     }
 
     void release(Restore restore) throws IOException {
-        holds().release(holdName(restore));
+        holds().release(Hold.nameOf(restore));
     }
 
-    /** Like {@link #release}, but returns the problem and its fix if the store is unavailable, or else "". */
+    /** Like {@link #release}, but returns a warning if the store is unavailable, or else "". */
     String tryRelease(Restore restore) throws IOException {
         try {
             release(restore);
             return "";
         } catch (StoreException e) {
-            return "the store is unavailable, so the point is still held; run braid backup release "
-                    + holdName(restore);
+            return "the store is unavailable, so the hold " + Hold.nameOf(restore) + " ends only after it has recovered";
         }
-    }
-
-    private static String holdName(Restore restore) {
-        return "restore-" + restore.name();
     }
 
     private Holds holds() {

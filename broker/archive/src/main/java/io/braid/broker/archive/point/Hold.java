@@ -1,5 +1,6 @@
 package io.braid.broker.archive.point;
 
+import io.braid.image.Restore;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +17,11 @@ public record Hold(PointId point, String name, long untilMs) {
     /** Returns the hold for a point with records that the cluster has lost. */
     public static Hold forLoss(PointId point) {
         return new Hold(point, LOSS_PREFIX + point.name(), FOREVER);
+    }
+
+    /** Returns the name of the hold that keeps a restore's point. */
+    public static String nameOf(Restore restore) {
+        return "restore-" + restore.name();
     }
 
     public boolean isForLoss() {

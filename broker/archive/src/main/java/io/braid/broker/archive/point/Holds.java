@@ -1,5 +1,6 @@
 package io.braid.broker.archive.point;
 
+import io.braid.image.Restore;
 import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreException;
 import java.io.IOException;
@@ -40,6 +41,20 @@ public record Holds(ObjectStore store, String clusterId) {
         }
         store.delete(
                 replaced.stream().map(Hold::key).filter(old -> !old.equals(key)).toList());
+    }
+
+    /** Removes the holds of ended restores. One remains if the store was unavailable, or if a former driver renewed it late. */
+    public void releaseEnded(List<Restore> restores) throws StoreException {
+        List<String> names = restores.stream()
+                .filter(restore -> !restore.isRunning())
+                .map(Hold::nameOf)
+                .toList();
+        if (!names.isEmpty()) {
+            store.delete(PointIndex.list(store, clusterId).holds().stream()
+                    .filter(hold -> names.contains(hold.name()))
+                    .map(Hold::key)
+                    .toList());
+        }
     }
 
     /** Removes a hold, and returns its point if the hold existed. */

@@ -9,6 +9,7 @@ import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.config.PointRetention;
+import io.braid.image.Restore;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.remote.ShardKeys;
 import io.braid.log.store.InterceptingStore;
@@ -189,6 +190,26 @@ class BackupExpiryTest {
 
         assertThatThrownBy(() -> new Holds(store, "c").hold(point, "more", Hold.FOREVER))
                 .hasMessageContaining("limit of 1000");
+    }
+
+    @Test
+    void onlyTheHoldsOfEndedRestoresAreReleased() throws IOException {
+        PointId point = id(attempt(0, true));
+        Holds holds = new Holds(store, "c");
+        holds.hold(point, "audit", Hold.FOREVER);
+        holds.hold(point, "restore-00000000000000ff", NOW_MS + 1); // Its restore is not stored yet.
+        List<Restore> restores = new ArrayList<>();
+        for (Restore.Phase phase : List.of(Restore.Phase.DONE, Restore.Phase.CANCELED, Restore.Phase.COPYING)) {
+            Restore restore = new Restore(restores.size() + 1, null, point.name(), 1, phase, null, "");
+            holds.hold(point, Hold.nameOf(restore), NOW_MS + 1);
+            restores.add(restore);
+        }
+
+        holds.releaseEnded(restores);
+
+        assertThat(PointIndex.list(store, "c").holds())
+                .extracting(Hold::name)
+                .containsExactly("audit", "restore-0000000000000003", "restore-00000000000000ff");
     }
 
     @Test
