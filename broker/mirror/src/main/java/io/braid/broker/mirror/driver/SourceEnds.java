@@ -55,9 +55,21 @@ final class SourceEnds implements AutoCloseable {
                                 .ifPresent(watch -> watches.put(promotion.id(), watch));
                     }
                     return Optional.ofNullable(watches.get(promotion.id()))
-                            .flatMap(watch -> watch.read(promotion.scope(), restart));
+                            .flatMap(watch -> watch.read(promotion.scope(), restart))
+                            .filter(changed -> restart || brokersAgree(link));
                 },
                 thread);
+    }
+
+    /** An isolated broker reports no changes. */
+    private boolean brokersAgree(MirrorLink link) {
+        try {
+            leadersOf(link).requireAgreement();
+            return true;
+        } catch (SyncException e) {
+            leadersOf(link).forgetMetadata();
+            return false;
+        }
     }
 
     private void closeWatches(LongPredicate promotions) {
@@ -79,17 +91,22 @@ final class SourceEnds implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> readWithRetries(link, partitions, copies), thread);
     }
 
-    private List<SourceEnd> readWithRetries(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
+    private SourceLeaders leadersOf(MirrorLink link) {
         if (leaders.filter(open -> open.serves(link)).isEmpty()) {
             disconnect();
             leaders = Optional.of(new SourceLeaders(runtime, link, logins));
         }
+        return leaders.get();
+    }
+
+    private List<SourceEnd> readWithRetries(MirrorLink link, List<Partition> partitions, List<CopyEnd> copies) {
+        SourceLeaders source = leadersOf(link);
         long startNs = runtime.nowNs();
         while (true) {
             try {
-                return readOnce(leaders.get(), partitions, copies);
+                return readOnce(source, partitions, copies);
             } catch (SyncException e) {
-                leaders.get().forgetMetadata();
+                source.forgetMetadata();
                 if (thread.isShutdown() || runtime.nowNs() - startNs > RETRY_NS) {
                     throw e;
                 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -60,6 +61,7 @@ final class SourceLeaders implements AutoCloseable {
                 || names.stream().anyMatch(name -> metadata.topics().find(name) == null)) {
             metadata = describe(names);
         }
+        requireAgreement(metadata);
         List<Optional<Route>> routes = partitions.stream().map(this::route).toList();
         if (routes.contains(Optional.empty())) {
             metadata = new MetadataResponseData();
@@ -67,12 +69,43 @@ final class SourceLeaders implements AutoCloseable {
         return routes;
     }
 
+    /** Throws unless the source's brokers agree on which of them are running. */
+    void requireAgreement() {
+        requireAgreement(describe(List.of()));
+    }
+
+    /**
+     * A broker that has lost contact with its cluster still reports itself as a leader, and its old ends. It also still lists its
+     * successor, which no longer lists it.
+     */
+    private void requireAgreement(MetadataResponseData known) {
+        Set<Integer> ids = brokerIds(known);
+        if (ids.size() > 1) {
+            for (var broker : known.brokers()) {
+                var address = InetSocketAddress.createUnresolved(broker.host(), broker.port());
+                Set<Integer> listed = brokerIds(describe(address, List.of()));
+                if (!listed.equals(ids)) {
+                    throw new SyncException("a broker at the source has outdated metadata: broker " + broker.nodeId()
+                            + " lists the brokers " + listed + " instead of " + ids);
+                }
+            }
+        }
+    }
+
+    private static Set<Integer> brokerIds(MetadataResponseData response) {
+        return response.brokers().stream().map(broker -> broker.nodeId()).collect(Collectors.toSet());
+    }
+
     private MetadataResponseData describe(List<String> names) {
+        List<InetSocketAddress> bootstrap = connector.settings().bootstrap();
+        return describe(bootstrap.get(Math.floorMod(nextAddress, bootstrap.size())), names);
+    }
+
+    private MetadataResponseData describe(InetSocketAddress broker, List<String> names) {
         MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
         names.forEach(name -> request.topics().add(new MetadataRequestData.MetadataRequestTopic().setName(name)));
-        List<InetSocketAddress> bootstrap = connector.settings().bootstrap();
-        SourceConnection any = connection(bootstrap.get(Math.floorMod(nextAddress, bootstrap.size())));
-        var response = (MetadataResponseData) SourceCalls.await("describe the topics", any.send(request));
+        var response = (MetadataResponseData)
+                SourceCalls.await("describe the topics", connection(broker).send(request));
         if (!source.clusterId().equals(response.clusterId())) {
             throw new SyncException("the source's address now belongs to another cluster than " + source.clusterId());
         }

@@ -96,6 +96,29 @@ class SourceEndsTest {
     }
 
     @Test
+    void leaderThatTheOtherBrokersNoLongerListIsNotCompared() throws IOException {
+        try (FakeSource successor = new FakeSource()) {
+            var other = successor.metadata().brokers().iterator().next().duplicate();
+            other.setNodeId(FakeSource.BROKER + 1);
+            describeCluster(response -> response.brokers().add(other.duplicate()));
+            successor.on(MetadataRequestData.class, request -> {
+                MetadataResponseData response = successor.metadata();
+                response.brokers().add(other.duplicate());
+                return response;
+            });
+            assertThat(read(3)).isEqualTo(new SourceEnd(END, false));
+
+            successor.on(MetadataRequestData.class, request -> {
+                MetadataResponseData response = successor.metadata();
+                response.brokers().clear();
+                response.brokers().add(other.duplicate());
+                return response;
+            });
+            assertFails("has outdated metadata");
+        }
+    }
+
+    @Test
     void failedOrIncompleteResponseConfirmsNothing() {
         fetch(new PartitionData().setErrorCode(Errors.FENCED_LEADER_EPOCH.code()));
         assertFails("FENCED_LEADER_EPOCH");
@@ -148,15 +171,19 @@ class SourceEndsTest {
                 .get(0);
     }
 
-    /** Each description takes 3 s on the link's clock, so a read has two attempts. */
     private void describe(Consumer<MetadataResponseTopic> change) {
+        describeCluster(response -> change.accept(response.topics().find("orders")));
+    }
+
+    /** Each description takes 3 s on the link's clock, so a read has two attempts. */
+    private void describeCluster(Consumer<MetadataResponseData> change) {
         source.on(MetadataRequestData.class, request -> {
             source.advanceSeconds(3);
             var topic = new MetadataResponseTopic().setName("orders").setTopicId(orders.sourceId());
             topic.partitions().add(new MetadataResponseData.MetadataResponsePartition().setLeaderId(FakeSource.BROKER));
-            change.accept(topic);
             MetadataResponseData response = source.metadata();
             response.topics().add(topic);
+            change.accept(response);
             return response;
         });
     }
