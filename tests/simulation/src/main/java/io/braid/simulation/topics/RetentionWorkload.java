@@ -135,7 +135,11 @@ public final class RetentionWorkload extends Actor implements Workload {
         }
         if (world.random("final expiry").oneIn(3)) {
             shortestMs = 1;
-            world.await("a shorter retention", () -> cluster.topics.set(TOPIC, "retention.ms", shortestMs));
+            // A broker rejects a retention below the local one, which the archive's workload changes.
+            world.await(
+                    "a shorter retention",
+                    () -> cluster.topics.set(TOPIC, "local.retention.ms", -2)
+                            && cluster.topics.set(TOPIC, "retention.ms", shortestMs));
             cluster.topics.awaitReads(() -> cluster.topics.read(List.of(TOPIC)).stream()
                     .map(record -> cluster.ledger.find(record.value()) + " to expire")
                     .toList());
