@@ -16,12 +16,16 @@ import java.util.Map;
 import java.util.Set;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds the ScanFetch requests, one at a time for each broker, and applies their responses. Guarded by the
  * {@link Fetcher}'s lock.
  */
 final class ScanFetches {
+    private static final Logger log = LoggerFactory.getLogger(ScanFetches.class);
+
     /** Bounds the memory of rows, which is several times that of their batches if these are small. */
     private static final int MAX_ATTACHED_ROWS = 8192;
 
@@ -258,8 +262,11 @@ final class ScanFetches {
             scans.abandon(scan, cursor, nowNs);
         }
         backOff(cursor, nowNs);
-        if (unreadable || ScanErrors.concernsApplication(reason)) {
+        if (error == Errors.CORRUPT_MESSAGE || ScanErrors.concernsApplication(reason)) {
             scans.report(scan.topic, reason);
+        } else if (unreadable) {
+            // As in a fetch, the application does not see this error, which any outage of the object store causes.
+            log.warn("retrying after storage errors topic={} shard={}", scan.topic.assigned.name, cursor.shard);
         }
     }
 

@@ -292,6 +292,20 @@ class ScanPropertyTest {
     }
 
     @Test
+    void repeatedStorageErrorsAreRetriedWithoutAnException() {
+        World world = new World(1);
+        IntStream.range(0, PARTITIONS).forEach(world.shards::append);
+        world.shards.storeIsDown = true;
+
+        for (int i = 0; i < 5_000; i++) {
+            world.work();
+            assertThat(world.fetcher.failure()).isNull();
+        }
+
+        assertThat(world.positions).as("fetched by offset").isEqualTo(world.ends());
+    }
+
+    @Test
     void unscannableAssignmentThatExceedsTheHeapIsReported() {
         Fetcher fetcher = new Fetcher(SETTINGS, 1);
         fetcher.onRouting(Tables.of("t", Tables.ID, 0, 0), 0);

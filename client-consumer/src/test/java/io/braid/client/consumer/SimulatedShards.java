@@ -27,6 +27,7 @@ final class SimulatedShards {
     final List<SimulatedLog> logs =
             Stream.generate(SimulatedLog::new).limit(PARTITIONS).toList();
     RangeSet moved = RangeSet.EMPTY;
+    boolean storeIsDown;
 
     private final List<List<Entry>> entries = List.of(new ArrayList<>(), new ArrayList<>());
     private final Random random;
@@ -86,6 +87,9 @@ final class SimulatedShards {
     private ScanFetchResponse.Shard scan(int broker, RangeSet partitions, ShardPosition from) {
         if (logs.get(from.shard()).leader != broker) {
             return new ScanFetchResponse.Shard(Errors.NOT_LEADER_OR_FOLLOWER, from, -1, false, ScannedBatches.EMPTY);
+        }
+        if (storeIsDown) {
+            return new ScanFetchResponse.Shard(Errors.KAFKA_STORAGE_ERROR, from, -1, false, ScannedBatches.EMPTY);
         }
         List<Entry> log = entries.get(from.shard());
         int to = Math.min(log.size(), (int) from.offset() + 1 + random.nextInt(8));
