@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ProducerState;
@@ -30,6 +32,8 @@ import org.apache.kafka.common.internals.Topic;
 final class OfflineRestore {
     private static final Pattern MISSING =
             Pattern.compile("missing topic=(\\S+) partition=(\\d+) offsets=(\\d+)-(\\w+)");
+
+    private static final String[] AUDITED = {"app.", "keyed."};
 
     private final Cluster source;
     private final Point point;
@@ -80,10 +84,22 @@ final class OfflineRestore {
             world.await("the hanging transactions", () -> abortHanging(target));
         }
         new CopyReader(target, source.ledger, "").require(owed);
-        new KeyAudit(target).verify("app.", "keyed.");
+        new KeyAudit(target).verify(AUDITED);
         world.tally.count(partial ? "partial offline restores" : "offline restores");
         target.admin().close();
         target.machines.forEach(Machine::kill);
+    }
+
+    /** Returns the partitions that have owed records, or that the key audit scans. */
+    private List<TopicPartition> partitionsToRead(Cluster target) {
+        return Stream.concat(
+                        owed.stream().map(write -> new TopicPartition(write.topic.name, write.partition)),
+                        Stream.of(AUDITED)
+                                .flatMap(prefix -> target.image().topicsWithPrefix(prefix).stream())
+                                .flatMap(topic -> IntStream.range(0, topic.partitionCount())
+                                        .mapToObj(index -> new TopicPartition(topic.name(), index))))
+                .distinct()
+                .toList();
     }
 
     /** Aborts the transactions that no coordinator will end, as the restore tells its operator to. Returns false to be repeated. */
@@ -94,10 +110,7 @@ final class OfflineRestore {
                     .anyMatch(one -> one.state().name().matches("ONGOING|PREPARE.*"))) {
                 return false;
             }
-            for (TopicPartition partition : owed.stream()
-                    .map(write -> new TopicPartition(write.topic.name, write.partition))
-                    .distinct()
-                    .toList()) {
+            for (TopicPartition partition : partitionsToRead(target)) {
                 for (ProducerState producer : admin.describeProducers(List.of(partition))
                         .partitionResult(partition)
                         .get()
