@@ -32,7 +32,16 @@ record ArchiveReplica(Machine machine, ShardKeys keys, LogArchive archive) {
                 && archive.isCurrent()
                 && (key.equals(keys.catalog(open.catalog().name()))
                         || open.catalog().entries().stream()
-                                .anyMatch(entry -> key.equals(keys.segment(entry.name())) && hasCopy(open, entry)));
+                                .anyMatch(entry -> key.equals(keys.segment(entry.name())) && hasSource(open, entry)));
+    }
+
+    /** A replica that does not read an object may still lack its segments, because compaction has superseded all their batches. */
+    private boolean hasSource(OpenArchive open, CatalogEntry entry) {
+        return open.state().reads(entry)
+                ? hasCopy(open, entry)
+                : Probes.read(archive, "log", ArchivableLog.class).segments().stream()
+                        .anyMatch(own -> own.endLsn() > entry.info().firstLsn()
+                                && own.firstLsn() < entry.info().endLsn());
     }
 
     static boolean hasCopy(OpenArchive open, CatalogEntry entry) {
