@@ -11,6 +11,8 @@ import io.braid.log.erase.LogErasure;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.ObjectName;
 import io.braid.log.store.ObjectStore;
+import io.braid.log.store.MemoryStore.Fault;
+import io.braid.log.store.StoreOperation;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -124,6 +126,39 @@ class ErasureTest {
             replica.step();
             erasures.poll(replica);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lostObjectThatWasUploadedWithoutErasedRecordsIsRepairedFromTheOriginalSegments(boolean erasesAgain)
+            throws IOException {
+        shard = new ArchivedShard(root, 1, false, true);
+        erasures = new ErasedShard(shard);
+        records = erasures.records;
+        shard.enable();
+        shard.settle(0);
+        for (String key : List.of("<first>", "<second>", "stays")) {
+            records.write(LOCAL, key, 100);
+        }
+        shard.store.inject((operation, key) -> operation == StoreOperation.PUT && key.endsWith(".segment") ? Fault.DENIED : Fault.NONE);
+        erasures.eraseKey(LOCAL, "<first>", false);
+        erasures.rounds(6);
+        shard.store.inject(Fault.NONE);
+        shard.nowMs += 60_000;
+        for (int i = 0; shard.leader.objectsAboveFrontier().isEmpty(); i++) {
+            assertThat(i).isLessThan(100);
+            shard.commit();
+            shard.leader.step();
+        }
+        assertThat(erasures.objectsWith(List.of("<first>"))).isEmpty();
+        shard.store.delete(erasures.objectsWith(List.of("<second>")));
+        if (erasesAgain) {
+            erasures.eraseKey(LOCAL, "<second>", false);
+        }
+
+        erasures.finish();
+
+        assertThat(shard.leader.damage().objects()).isZero();
     }
 
     @Test

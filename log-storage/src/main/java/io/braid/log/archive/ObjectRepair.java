@@ -110,7 +110,7 @@ record ObjectRepair(
                 }
                 // Only the checksums prove that these objects are not from a lost history.
                 try (ObjectRebuild rebuild = rebuild()) {
-                    if (rebuild.copyAll(segments, liveBytes()) && identical().fromSegment(rebuild.file())) {
+                    if (rebuild.copyAll(segments, usage().liveBytes()) && identical().fromSegment(rebuild.file())) {
                         return UPLOADED;
                     }
                 }
@@ -124,21 +124,33 @@ record ObjectRepair(
     }
 
     private Optional<Runnable> from(List<Segment> inputs) throws IOException {
+        ObjectUsage usage = usage();
         try (ObjectRebuild rebuild = rebuild()) {
-            if (!rebuild.copyAll(inputs, liveBytes())) {
-                return Optional.empty();
+            if (rebuild.copyAll(inputs, usage.liveBytes())) {
+                return upload(rebuild);
             }
-            if (identical().fromSegment(rebuild.file())) {
-                return UPLOADED;
-            }
-            if (publisher.isPresent()) {
-                return publish(rebuild.uploadReplacement());
-            }
-            if (!listing.offers.containsKey(entry.name())) {
-                offer(rebuild.uploadReplacement());
-            }
+        }
+        if (inputs.stream().noneMatch(Segment::awaitsErasure)) {
             return Optional.empty();
         }
+        try (ObjectRebuild rebuild = rebuild()) {
+            return rebuild.copyErasing(inputs, usage.liveBytes(), usage.liveBatches())
+                    ? upload(rebuild)
+                    : Optional.empty();
+        }
+    }
+
+    private Optional<Runnable> upload(ObjectRebuild rebuild) throws IOException {
+        if (identical().fromSegment(rebuild.file())) {
+            return UPLOADED;
+        }
+        if (publisher.isPresent()) {
+            return publish(rebuild.uploadReplacement());
+        }
+        if (!listing.offers.containsKey(entry.name())) {
+            offer(rebuild.uploadReplacement());
+        }
+        return Optional.empty();
     }
 
     private void offer(CatalogEntry replacement) throws StoreException {
@@ -179,13 +191,12 @@ record ObjectRepair(
         }
     }
 
-    private long liveBytes() throws IOException {
+    private ObjectUsage usage() throws IOException {
         try (TableReader partitions = view.tables().reader()) {
             return ObjectUsage.of(
-                            replica.open().segment(entry),
-                            partitions,
-                            CompactedSet.of(replica.open().compacted()).cursor())
-                    .liveBytes();
+                    replica.open().segment(entry),
+                    partitions,
+                    CompactedSet.of(replica.open().compacted()).cursor());
         }
     }
 

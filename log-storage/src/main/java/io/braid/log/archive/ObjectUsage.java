@@ -10,11 +10,12 @@ import io.braid.log.table.TableReader;
 import java.io.IOException;
 
 /** The sizes of the live and dead batches in an archived segment. */
-public record ObjectUsage(long liveBytes, long deadBytes) {
+public record ObjectUsage(long liveBytes, long deadBytes, long liveBatches) {
     /** Reads a segment's entire directory. Blocks, but never for the store. */
     static ObjectUsage of(Segment segment, TableReader partitions, CompactedCursor compacted) throws IOException {
         long bytes = 0;
         long deadBytes = 0;
+        long liveBatches = 0;
         SegmentWalk walk = new SegmentWalk(segment.index());
         for (DirectoryEntry entry = walk.next().orElse(null);
                 entry != null;
@@ -28,11 +29,13 @@ public record ObjectUsage(long liveBytes, long deadBytes) {
             if (entry.lastOffset() < start) {
                 deadBytes += entry.bytes();
             } else {
+                liveBatches += entry.batches();
                 for (int i = 0; entry.firstOffset() < start && walk.batch(i).lastOffset() < start; i++) {
                     deadBytes += walk.batch(i).sizeBytes();
+                    liveBatches--;
                 }
             }
         }
-        return new ObjectUsage(bytes - deadBytes, deadBytes);
+        return new ObjectUsage(bytes - deadBytes, deadBytes, liveBatches);
     }
 }

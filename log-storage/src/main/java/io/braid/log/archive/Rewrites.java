@@ -44,7 +44,7 @@ final class Rewrites extends ArchiveJob {
 
     /** @param deaths see {@link ArchivableLog#deaths} */
     private record Scan(ObjectUsage usage, long deaths, long atMs) {
-        static final Scan NONE = new Scan(new ObjectUsage(0, 0), -1, -1);
+        static final Scan NONE = new Scan(new ObjectUsage(0, 0, 0), -1, -1);
     }
 
     Rewrites(Publisher publisher, ArchiveRun run, CompactedUploads compacted) {

@@ -35,7 +35,9 @@ public final class ObjectRebuild implements AutoCloseable {
     private final SegmentIndex index;
     private final TableReader partitions;
     private final RetentionSelector live;
+    private boolean erases;
     private long copiedLiveBytes;
+    private long copiedLiveBatches;
     private SortedWriter writer;
     private SortedWriter.Written written;
 
@@ -64,6 +66,19 @@ public final class ObjectRebuild implements AutoCloseable {
      * @param liveBytes the size of the object's live batches
      */
     public boolean copyAll(List<Segment> inputs, long liveBytes) throws IOException {
+        return copy(inputs) && copiedLiveBytes == liveBytes;
+    }
+
+    /**
+     * Like {@link #copyAll}, but omits the erased records, as the upload may have done. A later erasure can make the copy smaller than the
+     * object. It keeps the header of every batch.
+     */
+    public boolean copyErasing(List<Segment> inputs, long liveBytes, long liveBatches) throws IOException {
+        erases = true;
+        return copy(inputs) && copiedLiveBatches == liveBatches && copiedLiveBytes <= liveBytes;
+    }
+
+    private boolean copy(List<Segment> inputs) throws IOException {
         try (MergeSources sources = new MergeSources()) {
             for (Segment segment : inputs) {
                 int logTag = segment.isArchived() ? CatalogEntry.SHARED : view.logTag();
@@ -73,7 +88,7 @@ public final class ObjectRebuild implements AutoCloseable {
             List<ByteBuffer> controls = sources.controls();
             controls.removeIf(one -> EntryHeader.lsn(one, 0) < entry.info().firstLsn()
                     || EntryHeader.lsn(one, 0) >= entry.info().endLsn());
-            return write(sources.all(), controls, this::isInObject) && copiedLiveBytes == liveBytes;
+            return write(sources.all(), controls, this::isInObject);
         }
     }
 
@@ -113,13 +128,18 @@ public final class ObjectRebuild implements AutoCloseable {
     }
 
     private void add(SourceBatch batch, boolean first) throws IOException {
-        copiedLiveBytes += live.keeps(batch) ? batch.at().sizeBytes() : 0;
+        boolean isLive = live.keeps(batch);
+        ByteBuffer bytes = erases ? batch.filtered() : batch.bytes();
+        if (isLive) {
+            copiedLiveBytes += bytes.remaining();
+            copiedLiveBatches++;
+        }
         if (first) {
             PartitionState state = live.state();
             writer.begin(
                     batch.key(), rowOf(batch.key()).previousSegment(), state == null ? CopyState.NONE : state.copy());
         }
-        writer.add(batch.lsn(), batch.bytes());
+        writer.add(batch.lsn(), bytes);
     }
 
     /** Returns the file of a successful copy. */

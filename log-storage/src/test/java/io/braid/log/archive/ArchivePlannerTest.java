@@ -31,7 +31,7 @@ class ArchivePlannerTest {
         entries.add(
                 new CatalogEntry(object, new SegmentInfo(i, i, i, i + 1L, 1, 0), 0, deadSinceMs, CatalogEntry.NEVER));
         if (liveBytes >= 0) {
-            usage.put(object.name(), new ObjectUsage(liveBytes, deadBytes));
+            usage.put(object.name(), new ObjectUsage(liveBytes, deadBytes, 0));
         }
         return entries.get(i);
     }
