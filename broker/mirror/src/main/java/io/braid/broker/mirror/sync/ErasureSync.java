@@ -76,6 +76,10 @@ final class ErasureSync {
                             + ErasureDecisions.MAX_STANDBYS + " standbys",
                     "");
         }
+        if (outcomes.isEmpty()) {
+            // The source can reject a report, or replace it with an outdated one of its own. It ignores repetitions.
+            reported.clear();
+        }
         outcomes.forEach(outcome -> reported.put(outcome.id(), outcome));
         running = response.running();
         Set<Long> ids = Set.copyOf(running);

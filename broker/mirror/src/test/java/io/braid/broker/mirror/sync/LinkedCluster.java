@@ -26,6 +26,10 @@ import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.Collections;
+import io.braid.broker.feed.SyncErasuresRequest;
+import io.braid.broker.feed.SyncErasuresResponse;
+import java.util.function.IntFunction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +58,9 @@ public final class LinkedCluster implements MetadataSource, SourceCatalog {
 
     /** The offsets of every copy. */
     Range range = new Range(0, 1);
+
+    final List<Long> runningErasures = new ArrayList<>();
+    SyncErasuresRequest lastErasureRequest;
 
     int commands;
     private long ids;
@@ -175,6 +182,12 @@ public final class LinkedCluster implements MetadataSource, SourceCatalog {
         return names.stream()
                 .map(name -> topics.getOrDefault(name, SourceTopic.missing(name)))
                 .toList();
+    }
+
+    @Override
+    public Optional<SyncErasuresResponse> erasures(IntFunction<SyncErasuresRequest> request) {
+        lastErasureRequest = request.apply(1);
+        return Optional.of(new SyncErasuresResponse(List.copyOf(runningErasures), List.of()));
     }
 
     @Override
