@@ -186,12 +186,12 @@ public final class Cluster {
         return admin;
     }
 
-    /** Returns the newest metadata that any broker has applied. */
+    /** Returns the newest metadata that any broker has applied, including one that is stopping. */
     public ClusterImage image() {
         for (Machine machine : machines) {
-            if (machine.isServing() && (image == null || machine.image().version() > image.version())) {
-                image = machine.image();
-            }
+            image = machine.imageInUse()
+                    .filter(own -> image == null || own.version() > image.version())
+                    .orElse(image);
         }
         return image;
     }
