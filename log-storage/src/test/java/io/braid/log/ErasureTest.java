@@ -10,8 +10,8 @@ import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.erase.LogErasure;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.ObjectName;
-import io.braid.log.store.ObjectStore;
 import io.braid.log.store.MemoryStore.Fault;
+import io.braid.log.store.ObjectStore;
 import io.braid.log.store.StoreOperation;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
@@ -140,7 +140,8 @@ class ErasureTest {
         for (String key : List.of("<first>", "<second>", "stays")) {
             records.write(LOCAL, key, 100);
         }
-        shard.store.inject((operation, key) -> operation == StoreOperation.PUT && key.endsWith(".segment") ? Fault.DENIED : Fault.NONE);
+        shard.store.inject((operation, key) ->
+                operation == StoreOperation.PUT && key.endsWith(".segment") ? Fault.DENIED : Fault.NONE);
         erasures.eraseKey(LOCAL, "<first>", false);
         erasures.rounds(6);
         shard.store.inject(Fault.NONE);

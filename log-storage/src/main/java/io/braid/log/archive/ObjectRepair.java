@@ -110,7 +110,8 @@ record ObjectRepair(
                 }
                 // Only the checksums prove that these objects are not from a lost history.
                 try (ObjectRebuild rebuild = rebuild()) {
-                    if (rebuild.copyAll(segments, usage().liveBytes()) && identical().fromSegment(rebuild.file())) {
+                    if (rebuild.copyAll(segments, usage().liveBytes())
+                            && identical().fromSegment(rebuild.file())) {
                         return UPLOADED;
                     }
                 }

@@ -70,11 +70,13 @@ record BackupExpiry(ObjectStore store, String clusterId, ExpiryRules rules) {
         Set<PointId> known = Set.copyOf(index.all());
         owners.values().removeIf(owner -> known.contains(owner) && !expired.contains(owner));
         store.delete(owners.keySet());
-        // A deletion of several objects can fail partway. Without its expiring marker, the rest would look like a running attempt.
+        // A deletion of several objects can fail partway. Without its expiring marker, the rest would look like a
+        // running attempt.
         store.delete(expired.stream()
                 .flatMap(id -> index.keysOf(id).stream().filter(key -> !key.equals(id.expiringKey())))
                 .toList());
-        store.delete(expired.stream().map(PointId::expiringKey).filter(index::has).toList());
+        store.delete(
+                expired.stream().map(PointId::expiringKey).filter(index::has).toList());
     }
 
     private void addOwners(String prefix, Map<String, PointId> owners) throws StoreException {

@@ -95,7 +95,8 @@ public record RestoreNode(
             release(restore);
             return "";
         } catch (StoreException e) {
-            return "the store is unavailable, so the hold " + Hold.nameOf(restore) + " ends only after it has recovered";
+            return "the store is unavailable, so the hold " + Hold.nameOf(restore)
+                    + " ends only after it has recovered";
         }
     }
 

@@ -88,7 +88,8 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
                 .get(outcome.id())
                 .filter(standby::copies)
                 .filter(erasure -> erasure.step(step.location())
-                        .filter(old -> old.obstacle().equals(step.obstacle()) || (old.isAbandoned() && step.isPending()))
+                        .filter(old ->
+                                old.obstacle().equals(step.obstacle()) || (old.isAbandoned() && step.isPending()))
                         .isEmpty())
                 .map(erasure -> new ErasureProgressed(erasure.id(), List.of(step), false));
     }
