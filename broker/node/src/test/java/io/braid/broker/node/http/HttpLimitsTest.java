@@ -356,6 +356,8 @@ class HttpLimitsTest {
             for (int i = 0; i < 5; i++) {
                 readHead(send(server.localAddress().getPort(), "GET /metrics HTTP/1.0\r\n\r\n"));
             }
+            // A fast reader could let the last write complete at once. This response shows that the write has returned.
+            readHead(send(server.localAddress().getPort(), "GET /absent HTTP/1.0\r\n\r\n"));
             assertThat(readAll(sockets.get(4)).length()).isEqualTo(metrics.length());
             assertThat(readAll(sockets.get(0)).length()).isLessThan(metrics.length());
         }

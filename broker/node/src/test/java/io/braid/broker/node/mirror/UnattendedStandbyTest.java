@@ -10,9 +10,11 @@ import io.braid.broker.node.TestNode;
 import io.braid.broker.node.TieredTopics;
 import io.braid.broker.node.Waits;
 import io.braid.broker.operator.AlterMirrorRequest;
+import io.braid.log.remote.ObjectFormat;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -125,9 +127,12 @@ class UnattendedStandbyTest extends MirrorFixture {
 
         Waits.await("the setting arrives")
                 .until(() -> west.get("/v1/topics/tiered.a").text().contains("123456789"));
-        write(east, "tiered.a", "later");
+        // A block stays on the disk if it also has records of another topic, so this record must fill a block.
+        String later = Base64.getEncoder().encodeToString(TieredTopics.value(0, 3 * ObjectFormat.BLOCK_BYTES));
+        write(east, "tiered.a", later);
         TieredTopics.awaitLocalStart(targetAdmin, "tiered.a", 2);
-        awaitValues("tiered.a", "archived", "later");
+        assertThat(values(west.get(records("tiered.a") + "?maxValue=" + later.length())))
+                .containsExactly("archived", later);
     }
 
     @Test
