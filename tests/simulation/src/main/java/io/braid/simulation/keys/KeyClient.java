@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
 import io.braid.client.KeyReads;
+import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyResult;
 import io.braid.simulation.SeededRandom;
@@ -65,6 +67,8 @@ final class KeyClient {
     /** Returns the result, or empty if the read failed. */
     Optional<KeyResult> read(KeyedTopic topic, KeyQuery query) throws InterruptedException {
         Lag lag = Lag.of(topic);
+        Optional<KeyPlacement> initial =
+                topic.cluster.image().peekTopic(topic.id).map(TopicImage::keyPlacement);
         long startUs = topic.nowUs();
         KeyResult result;
         try {
@@ -79,7 +83,7 @@ final class KeyClient {
                     "key reads failed: " + e.getCause().getClass().getSimpleName());
             return Optional.empty();
         }
-        var read = new ReadCheck.Read(query, result.placement(), startUs, topic.nowUs(), lag);
+        var read = new ReadCheck.Read(query, initial, result.placement(), startUs, topic.nowUs(), lag);
         for (int i = 0; i < result.pages().size(); i++) {
             KeyPage page = result.pages().get(i);
             String key = new String(query.keys().get(i), UTF_8);

@@ -13,8 +13,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Compares one page of a read by key with the model. Each omitted record needs its own reason, which the run counts. */
 final class ReadCheck implements Runnable {
@@ -26,8 +28,19 @@ final class ReadCheck implements Runnable {
     /** A leader trusts its metadata for 1.5 s, and the controllers learn of commits late. */
     private static final long MAX_DEPOSED_US = 2_000_000;
 
-    /** One read, which may have several pages. */
-    record Read(KeyQuery query, KeyPlacement placement, long startUs, long endUs, Lag lag) {}
+    /**
+     * One read, which may have several pages.
+     *
+     * @param initial the newest placement when the read started, unless the topic was deleted
+     * @param placement the placement of the last round
+     */
+    record Read(
+            KeyQuery query, Optional<KeyPlacement> initial, KeyPlacement placement, long startUs, long endUs, Lag lag) {
+        /** Returns the placements that its rounds may have used. */
+        Stream<KeyPlacement> placements() {
+            return Stream.concat(Stream.of(placement), Stream.concat(initial.stream(), lag.placements().stream()));
+        }
+    }
 
     private final KeyedTopic topic;
     private final String key;
@@ -85,9 +98,11 @@ final class ReadCheck implements Runnable {
     }
 
     private void checkVersion(KeyVersion version) {
-        KeyPlacement placement = read.placement;
-        check(placement.hasHomes() && version.topicId().equals(topic.id), VERSION, () -> "it is undefined");
-        Partition home = new Partition(placement.home(key.getBytes(UTF_8)));
+        Optional<KeyPlacement> placement = read.placements()
+                .filter(each -> each.hasHomes() && each.fingerprint() == version.fingerprint())
+                .findFirst();
+        check(placement.isPresent() && version.topicId().equals(topic.id), VERSION, () -> "it is undefined");
+        Partition home = new Partition(placement.orElseThrow().home(key.getBytes(UTF_8)));
         check(
                 version.offset() == KeyVersion.NO_RECORD
                         || home.all.stream()
@@ -110,7 +125,7 @@ final class ReadCheck implements Runnable {
     private void checkNoVersion() {
         boolean fromEnd = query.position().isEmpty() && query.timestampMs() == KeyQuery.NO_TIME;
         check(
-                !read.placement.hasHomes()
+                !read.placements().allMatch(KeyPlacement::hasHomes)
                         || query.partition() != KeyQuery.ALL_PARTITIONS
                         || page.pending()
                         || (query.backward() ? !fromEnd || (page.more() && returned.isEmpty()) : page.more()),
