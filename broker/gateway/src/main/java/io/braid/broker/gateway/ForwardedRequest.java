@@ -48,6 +48,7 @@ final class ForwardedRequest<T> {
     private final List<ApiMessage> settled = new ArrayList<>(1);
     private final List<InFlightPart> inFlight = new ArrayList<>(1);
     private List<UnsentPart> unsent;
+    private boolean inDoubt;
     private long waitsSinceMs = NEVER;
     private long seenVersion = -1; // the last image version in which all in-flight parts had the right target
     Stage stage = Stage.QUEUED;
@@ -90,6 +91,7 @@ final class ForwardedRequest<T> {
         response.settled().ifPresent(settled::add);
         response.retry().ifPresent(retry -> {
             unsent.add(new UnsentPart(retry, response.errorResponse()));
+            inDoubt |= response.errorResponse().filter(routing::leavesDoubt).isPresent();
             retryReady |= !routing.servedBy(broker, map, retry);
         });
     }
@@ -177,6 +179,10 @@ final class ForwardedRequest<T> {
     Optional<ApiMessage> response() {
         List<ApiMessage> responses = new ArrayList<>(settled);
         unsent.forEach(one -> one.errorResponse().ifPresent(responses::add));
-        return responses.isEmpty() ? Optional.empty() : Optional.of(routing.join(version, responses));
+        if (responses.isEmpty()) {
+            return Optional.empty();
+        }
+        ApiMessage joined = routing.join(version, responses);
+        return Optional.of(inDoubt ? routing.inDoubt(body, joined) : joined);
     }
 }

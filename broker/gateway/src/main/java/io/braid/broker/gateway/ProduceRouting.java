@@ -1,8 +1,12 @@
 package io.braid.broker.gateway;
 
+import io.braid.protocol.TaggedValues;
+import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -10,6 +14,7 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
@@ -78,10 +83,42 @@ final class ProduceRouting
 
     @Override
     boolean canRetry(ProduceRequestData request, PartitionProduceData requested, Errors error) {
-        boolean rejected = error != Errors.NETWORK_EXCEPTION && error != Errors.NOT_LEADER_OR_FOLLOWER;
-        return rejected
+        return !mayBeWritten(error)
                 || (error == Errors.NOT_LEADER_OR_FOLLOWER && request.acks() != ACKS_ALL)
                 || hasProducerId(requested);
+    }
+
+    private static boolean mayBeWritten(Errors error) {
+        return error == Errors.NETWORK_EXCEPTION || error == Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+
+    @Override
+    public boolean leavesDoubt(ApiMessage errorResponse) {
+        return responseItems((ProduceResponseData) errorResponse).stream()
+                .anyMatch(row -> mayBeWritten(error(row.data())));
+    }
+
+    /**
+     * Any error of a conditional append by key, except a timeout, promises that nothing was written. A broker that
+     * reports no version has rejected the retry before it could recognize a duplicate.
+     */
+    @Override
+    public ApiMessage inDoubt(ApiMessage request, ApiMessage response) {
+        Set<RoutedItem.Key> conditional = requestItems((ProduceRequestData) request).stream()
+                .filter(row -> TaggedValues.find(row.data(), KeyCondition.TAG).isPresent())
+                .map(RoutedItem::key)
+                .collect(Collectors.toSet());
+        for (RoutedItem<PartitionProduceResponse> row : responseItems((ProduceResponseData) response)) {
+            PartitionProduceResponse result = row.data();
+            if (conditional.contains(row.key())
+                    && error(result) != Errors.NONE
+                    && KeyCondition.versionIn(result).isEmpty()) {
+                result.setErrorMessage("the batch may or may not have been written, and its retry failed: "
+                                + error(result).exception(result.errorMessage()).getMessage())
+                        .setErrorCode(lost().code());
+            }
+        }
+        return response;
     }
 
     private static boolean hasProducerId(PartitionProduceData requested) {

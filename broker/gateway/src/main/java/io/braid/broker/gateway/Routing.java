@@ -97,6 +97,16 @@ interface Routing {
         return Classification.settled(unserved(version, part));
     }
 
+    /** Returns whether a part may have taken effect, given its {@link Classification#errorResponse}. */
+    default boolean leavesDoubt(ApiMessage errorResponse) {
+        return false;
+    }
+
+    /** Removes the errors that would wrongly promise that a request had no effect. May modify the response. */
+    default ApiMessage inDoubt(ApiMessage request, ApiMessage response) {
+        return response;
+    }
+
     /** Merges responses, which it may modify. The default suits a request that is never split. */
     default ApiMessage join(short version, List<ApiMessage> responses) {
         return responses.get(0);

@@ -3,6 +3,8 @@ package io.braid.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.image.ShardImage;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ class RequestPipelineTest {
     private final FakeShell shell = new FakeShell();
     private final RequestPipeline<String> lane = new RequestPipeline<>(shell, HOLD_MS);
     private long nowMs;
+    private Optional<KeyVersion> condition = Optional.empty();
 
     /** A part in flight to a broker. */
     private record Sent(ForwardedRequest<String> passage, int broker, ProduceRequestData part) {
@@ -104,8 +107,10 @@ class RequestPipelineTest {
             MemoryRecords records = idempotent
                     ? MemoryRecords.withIdempotentRecords(Compression.NONE, 9L, (short) 0, 0, record)
                     : MemoryRecords.withRecords(Compression.NONE, record);
-            topic.partitionData()
-                    .add(new PartitionProduceData().setIndex(partition).setRecords(records));
+            PartitionProduceData data =
+                    new PartitionProduceData().setIndex(partition).setRecords(records);
+            condition.ifPresent(expected -> KeyCondition.add(data, expected));
+            topic.partitionData().add(data);
         }
         ProduceRequestData request =
                 new ProduceRequestData().setAcks((short) acks).setTimeoutMs(1000);
@@ -119,9 +124,14 @@ class RequestPipelineTest {
 
     /** Responds with the same error for all partitions of a part. */
     private void respond(Sent sent, Errors error) {
+        respond(sent, error, Optional.empty());
+    }
+
+    private void respond(Sent sent, Errors error, Optional<KeyVersion> version) {
         TopicProduceResponse topic = new TopicProduceResponse().setName(MovingCluster.TOPIC);
         sent.part().topicData().forEach(t -> t.partitionData().forEach(p -> topic.partitionResponses()
                 .add(new PartitionProduceResponse().setIndex(p.index()).setErrorCode(error.code()))));
+        version.ifPresent(known -> topic.partitionResponses().forEach(p -> KeyCondition.addVersion(p, known)));
         ProduceResponseData response = new ProduceResponseData();
         response.responses().add(topic);
         lane.onResponse(sent.passage(), sent.part(), Optional.of(response), nowMs);
@@ -168,6 +178,34 @@ class RequestPipelineTest {
         shell.take().forEach(sent -> respond(sent, Errors.NONE));
         produce("d", 0);
         assertThat(sent()).containsExactly("d[0]@1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lost, true, INVALID_REQUEST, false, REQUEST_TIMED_OUT",
+        "rejected, true, INVALID_UPDATE_VERSION, false, REQUEST_TIMED_OUT",
+        "lost, true, OFFSET_NOT_AVAILABLE, false, REQUEST_TIMED_OUT",
+        "lost, true, INVALID_UPDATE_VERSION, true, INVALID_UPDATE_VERSION",
+        "lost, true, NONE, true, NONE",
+        "unsent, true, INVALID_REQUEST, false, INVALID_REQUEST",
+        "lost, false, INVALID_REQUEST, false, INVALID_REQUEST"
+    })
+    void retryOfAConditionalAppendDoesNotHideThatItMayBeWritten(
+            String attempt, boolean conditional, Errors error, boolean hasVersion, Errors expected) {
+        Optional<KeyVersion> version = Optional.of(KeyVersion.absent(MovingCluster.TOPIC_ID, 1));
+        condition = version.filter(any -> conditional);
+        produce("a", 1);
+        Sent first = shell.take().get(0);
+        switch (attempt) {
+            case "lost" -> lane.onLost(first.passage(), first.part(), nowMs);
+            case "unsent" -> lane.onUnsent(first.passage(), first.part(), nowMs);
+            default -> respond(first, Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+        lane.onChange(nowMs);
+
+        respond(shell.take().get(0), error, version.filter(any -> hasVersion));
+
+        assertThat(shell.responses).containsEntry("a", "{1=" + expected + "}");
     }
 
     @Test
