@@ -1,6 +1,7 @@
 package io.braid.simulation.applications;
 
 import io.braid.client.producer.ProducerRecord;
+import io.braid.image.ClusterImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.Tally;
 import io.braid.simulation.cluster.Actor;
@@ -38,6 +39,12 @@ final class Devices extends Actor {
         final String name;
         final int partitions;
         final String origin;
+
+        /** A version of the metadata that has the topic. */
+        long version;
+
+        /** Whether the group's coordinator may not have known this initial topic when the group started. */
+        boolean mayBeNew;
 
         Device(String name, int partitions, String origin) {
             this.name = name;
@@ -85,6 +92,12 @@ final class Devices extends Actor {
         world.spawn(program.prefix() + "producer", this::produce);
         writeToAll();
         beforeFirstMember = readings.size();
+        long oldest = cluster.machines.stream()
+                .flatMap(machine -> machine.imageInUse().stream())
+                .mapToLong(ClusterImage::version)
+                .min()
+                .orElse(0);
+        live.values().forEach(device -> device.mayBeNew = device.version > oldest);
     }
 
     List<String> initialNames() {
@@ -98,6 +111,7 @@ final class Devices extends Actor {
     private Device create(String name, int partitions, String origin) throws Exception {
         cluster.topics.create(name, partitions);
         Device device = new Device(name, partitions, origin);
+        device.version = cluster.image().version();
         live.put(name, device);
         return device;
     }
@@ -203,7 +217,7 @@ final class Devices extends Actor {
         Reading reading = readings.get(Integer.parseInt(record.value()));
         reading.received = true;
         world.check(
-                !program.fromLatest() || program.seeks() || reading.id >= beforeFirstMember,
+                !program.fromLatest() || program.seeks() || reading.id >= beforeFirstMember || reading.device.mayBeNew,
                 "latest delivers no record from before the group's start",
                 () -> "the group received " + reading + " with " + program);
     }
