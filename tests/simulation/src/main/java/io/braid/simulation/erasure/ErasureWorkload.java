@@ -1,9 +1,12 @@
 package io.braid.simulation.erasure;
 
+import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
+import io.braid.broker.operator.ErasuresResponse;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureStep;
+import io.braid.image.ErasureTarget;
 import io.braid.image.TopicScope;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
@@ -39,6 +42,7 @@ public final class ErasureWorkload extends Actor implements Workload {
     private final Requests requests = new Requests();
     private final List<Long> unchecked = new ArrayList<>();
     private final Set<String> erasedValues = new TreeSet<>();
+    private final SeededRandom abandoning = world.random("abandoning");
     private int requesting;
 
     public ErasureWorkload(Cluster cluster) {
@@ -171,6 +175,7 @@ public final class ErasureWorkload extends Actor implements Workload {
 
     private void followReceipt(long id, List<MarkedRecord> earlier) throws InterruptedException {
         while (!receipt(id).isFinished()) {
+            abandonOtherStandbys(receipt(id));
             Thread.sleep(POLL_MS);
         }
         Set<String> markers = new TreeSet<>();
@@ -182,6 +187,30 @@ public final class ErasureWorkload extends Actor implements Workload {
         earlier.forEach(record -> erasedValues.add(record.value));
         world.tally.count("erasures completed" + (standby.isPresent() ? " with a standby" : ""));
         unchecked.remove(id);
+    }
+
+    /**
+     * An operator can make any topic a dead-letter topic, even one that the link of {@code mirroring} copies. That standby delays an
+     * erasure by a day and is promoted meanwhile, so the operator must abandon it.
+     */
+    private void abandonOtherStandbys(Erasure erasure) throws InterruptedException {
+        boolean hasOtherTopics = erasure.targets().stream()
+                .map(ErasureTarget::name)
+                .anyMatch(name -> !name.startsWith(Customers.PREFIX) && !name.equals(RejectingWorker.TOPIC));
+        for (ErasureStep step : erasure.steps()) {
+            if (hasOtherTopics
+                    && world.has("mirroring")
+                    && step.isPending()
+                    && step.location().startsWith(io.braid.image.Standby.LOCATION_PREFIX)) {
+                requests.send(
+                        abandoning.pick(cluster.machines),
+                        new AlterErasuresRequest(
+                                AlterErasuresRequest.Action.ABANDON,
+                                erasure.request().name(),
+                                step.location()),
+                        ErasuresResponse.class);
+            }
+        }
     }
 
     private Erasure receipt(long id) {

@@ -30,7 +30,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 /** Rejects the customers' records, so that a queue copies them to a dead-letter topic. */
 final class RejectingWorker extends Actor {
     private static final String GROUP = "customers.worker";
-    private static final String TOPIC = "dlq.customers";
+    static final String TOPIC = "dlq.customers";
     private static final long DELAY_MS = 4_000;
     private static final long POLL_MS = 100;
 
