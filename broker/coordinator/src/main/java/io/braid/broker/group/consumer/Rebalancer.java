@@ -114,6 +114,12 @@ public class Rebalancer {
         group.transientState().delayedUntilMs = context.nowMs() + delayMs;
     }
 
+    /** Ends a running {@link #delayAssignment delay} after this time at the latest. */
+    protected void limitDelay(int delayMs) {
+        AssignedGroup.TransientState pending = group.transientState();
+        pending.delayedUntilMs = Math.min(pending.delayedUntilMs, context.nowMs() + delayMs);
+    }
+
     /** Starts the member's rebalance timeout unless it is already running. */
     void startRebalance(Member member) {
         group.deadlines()

@@ -20,6 +20,12 @@ final class StreamsUpdater extends Rebalancer {
         this.group = group;
     }
 
+    /** Lets an operator correct an initial delay that is too long. */
+    @Override
+    protected void onNewImage() {
+        limitDelay(group.config().initialDelayMsOf(context().image(), group.groupId()));
+    }
+
     @Override
     protected void removeMemberRecords(Member member) {
         write(StreamsRecordTypes.INSTANCE, member.memberId(), null);

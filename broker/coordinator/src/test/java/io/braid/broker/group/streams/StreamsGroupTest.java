@@ -82,6 +82,19 @@ class StreamsGroupTest {
     }
 
     @Test
+    void lowerInitialDelayShortensTheRunningDelay() {
+        h.createWordCountTopics(2);
+        h.configure("streams.initial.rebalance.delay.ms", Integer.MAX_VALUE);
+        h.send(join("a", WORD_COUNT));
+
+        h.configure("streams.initial.rebalance.delay.ms", 1000);
+
+        assertThat(detail(beatOf("a"), Status.ASSIGNMENT_DELAYED)).isNotEmpty();
+        h.core.advance(1000);
+        assertThat(tasks(beatOf("a"))).isEqualTo(ALL);
+    }
+
+    @Test
     void taskMovesOnlyAfterItsOwnerHasStartedAndRevokedIt() {
         h.createWordCountTopics(2);
         h.send(join("a", WORD_COUNT));
