@@ -359,6 +359,10 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     private void process(Decision<R, Q> decision, long nowMs) {
         writer.write(decision, nowMs);
+        if (phase != Phase.ACTIVE) { // The append has failed immediately.
+            decision.computations().forEach(computation -> computation.fail(unavailableError()));
+            return;
+        }
         decision.computations().forEach(this::compute);
         smallState = account.bytes() <= SMALL_STATE_BYTES;
         wakeMs = Math.max(Math.min(core.nextDeadlineMs(), writer.idleMs()), quietUntilMs);

@@ -2,6 +2,7 @@ package io.braid.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.coordinator.CoordinatorEvents;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.CoordinatorPartition;
 import io.braid.broker.coordinator.MemoryAccount;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CoordinatorPartitionTest {
     private final CoreDriver world = CoreDriver.withoutDelay();
     private final MemoryLog log = new MemoryLog();
+    private final List<RuntimeException> failures = new ArrayList<>();
     private CoordinatorMemory memory = CoordinatorMemory.unlimited();
     private final CoordinatorPartition<GroupCore, GroupRecord, GroupRequest> shard = shard();
 
@@ -127,6 +129,16 @@ class CoordinatorPartitionTest {
         shard.close();
         log.turn();
         assertThat(waiting.error).isEqualTo(Errors.NOT_COORDINATOR);
+    }
+
+    @Test
+    void appendMayFailDuringItsRequestOnceThePartitionHasLeft() {
+        load();
+        Sent<OffsetCommitResponseData> queued = commit("g", 1);
+        log.gone = true;
+        log.turn();
+        assertThat(queued.error).isEqualTo(Errors.NOT_COORDINATOR);
+        assertThat(failures).isEmpty();
     }
 
     @Test
@@ -374,7 +386,15 @@ class CoordinatorPartitionTest {
                 new RecordCodec(CoreDriver.PROTOCOLS, in::image),
                 in::image,
                 Workers.of(Runnable::run),
-                (records, millis) -> {});
+                new CoordinatorEvents() {
+                    @Override
+                    public void loaded(long records, long millis) {}
+
+                    @Override
+                    public void failed(RuntimeException reason) {
+                        failures.add(reason);
+                    }
+                });
     }
 
     private void load() {

@@ -81,6 +81,10 @@ final class MemoryLog implements CoordinatorLog {
 
     @Override
     public void append(ByteBuffer batch, AppendCallback done) {
+        if (gone) {
+            done.done(Errors.NOT_LEADER_OR_FOLLOWER, -1, -1);
+            return;
+        }
         if (failsWith != Errors.NONE) {
             Errors error = failsWith;
             tasks.add(now -> done.done(error, -1, -1));
