@@ -46,6 +46,8 @@ import org.apache.kafka.common.errors.TimeoutException;
  * reset policy is none.</td><td>Seek, as above.</td></tr>
  * <tr><td>{@link UnreadableRecordException}</td><td>A batch is corrupt, or a deserializer failed.</td><td>Seek, as
  * above: to the exception's next offset to skip the record, or to its offset to retry.</td></tr>
+ * <tr><td>CorruptRecordException</td><td>A broker found a corrupt batch in a shard that the consumer scans.</td><td>Poll
+ * again, and have an operator replace the replica.</td></tr>
  * <tr><td>TopicAuthorizationException, InvalidTopicException, AuthenticationException and similar</td><td>A broker
  * rejected the request.</td> <td>Poll again. The consumer retries, and throws again until you fix the cause.</td></tr>
  * <tr><td>GroupAuthorizationException, FencedInstanceIdException, UnsupportedVersionException and similar</td><td>Group

@@ -1,5 +1,7 @@
 package io.braid.simulation.cluster;
 
+import org.apache.kafka.common.errors.CorruptRecordException;
+
 /** A workload, client or oracle that belongs to one cluster. */
 public abstract class Actor {
     protected final Cluster cluster;
@@ -8,5 +10,15 @@ public abstract class Actor {
     protected Actor(Cluster cluster) {
         this.cluster = cluster;
         world = cluster.world;
+    }
+
+    /** Polls a consumer. A scan reports the corrupt records that it finds, and the next poll continues. */
+    protected void pollDespiteCorruption(Runnable poll) {
+        try {
+            poll.run();
+        } catch (CorruptRecordException e) {
+            world.check(cluster.recordsCorrupted, "a consumer reports only real corruption", e::toString);
+            world.log("poll failed: " + e);
+        }
     }
 }

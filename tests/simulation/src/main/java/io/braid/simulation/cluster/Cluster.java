@@ -54,6 +54,9 @@ public final class Cluster {
     /** Returns the store's objects by key, for oracles. */
     public Supplier<Map<String, byte[]>> objects = Map::of;
 
+    /** Whether a fault has ever corrupted the records in a sealed segment. */
+    public boolean recordsCorrupted;
+
     private Admin admin;
     private ClusterImage image;
 

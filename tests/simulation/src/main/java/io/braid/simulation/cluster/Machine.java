@@ -35,6 +35,9 @@ public final class Machine {
     /** The shards whose flushed data a fault has corrupted, here or on the source of their copy. */
     public final Set<Integer> corruptShards = new TreeSet<>();
 
+    /** Whether the operator relies on the replicas here despite {@link #corruptShards}, which never forgets a repaired fault. */
+    public boolean trusted;
+
     /** Runs when the disk kills the process in the middle of a change. */
     public Runnable onKilledDuringChange = () -> {};
 

@@ -137,7 +137,7 @@ final class GroupMember extends Actor {
 
     private void poll(Runnable poll, Runnable close) throws InterruptedException {
         while (!leaving) {
-            poll.run();
+            pollDespiteCorruption(poll);
             Thread.sleep(random.below(600));
         }
         close.run();

@@ -28,6 +28,8 @@ public final class DiskFaults extends Actor implements Workload {
     /** The threads that read data which a node verifies and can obtain again. Consumers verify their own reads. */
     private static final Pattern VERIFIED_READERS = Pattern.compile("braid-(state|replica)-reader.*");
 
+    private static final long CLEAN_COPY_WAIT_MS = 15_000;
+
     private final List<String> directories;
 
     public DiskFaults(Cluster cluster) {
@@ -208,16 +210,21 @@ public final class DiskFaults extends Actor implements Workload {
         }
         for (Path file : find(machine.disk.mount(), ".*\\.log")) {
             if (random.oneIn(3)) {
+                cluster.recordsCorrupted = true;
                 corrupt(machine, file);
             }
         }
         machine.start();
         Thread.sleep(random.between(500, 4_000));
         return () -> {
+            long trustMs = world.nowMs() + CLEAN_COPY_WAIT_MS;
             world.await("other copies of the shards of " + machine, () -> {
                 machine.start();
+                // A move may have removed the only replica that no fault has ever touched.
+                cluster.machines.forEach(other -> other.trusted = other != machine && world.nowMs() > trustMs);
                 return cluster.copies.admit(machine, Copies.Loss.EVERYTHING);
             });
+            cluster.machines.forEach(other -> other.trusted = false);
             machine.kill();
             Path root = machine.disk.mount();
             for (String directory : directories) {

@@ -57,9 +57,9 @@ final class SharedConsumer extends Actor {
         var consumer = builder.build();
         while (true) {
             newAssignment().ifPresent(consumer::assign);
-            consumer.poll(POLL)
+            pollDespiteCorruption(() -> consumer.poll(POLL)
                     .forEach(record -> last =
-                            reader.onRecord(record.topic(), record.partition(), record.offset(), record.value()));
+                            reader.onRecord(record.topic(), record.partition(), record.offset(), record.value())));
             afterPoll(consumer::seek);
         }
     }

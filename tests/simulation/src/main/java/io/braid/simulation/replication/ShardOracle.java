@@ -113,7 +113,8 @@ final class ShardOracle extends Actor {
     }
 
     private boolean isUsable(ShardImage shard, int member, SharedLog log) {
-        return !cluster.machine(member).corruptShards.contains(shard.id()) && hasNoGap(log);
+        Machine machine = cluster.machine(member);
+        return (machine.trusted || !machine.corruptShards.contains(shard.id())) && hasNoGap(log);
     }
 
     private static boolean hasNoGap(SharedLog log) {
