@@ -254,6 +254,38 @@ class LogSalvageTest {
         }
         shard.settle();
         CatalogEntry lost = catalog().entries().get(0);
+
+        salvageInPlace(lost);
+
+        assertThat(catalog().endLsn()).isGreaterThanOrEqualTo(lost.info().endLsn());
+        shard.leader.replace();
+        records.checkAll();
+    }
+
+    @Test
+    void objectAboveTheFrontierIsUploadedAgainIfItsCompactedBatchesAreLost() throws IOException {
+        shard.policy = null;
+        records.write(new PartitionKey(ArchivedShard.COMPACTED, 1, 0), "k", 10);
+        records.write(new PartitionKey(ArchivedShard.LOCAL, 1, 0), "k", 20_000);
+        shard.settle();
+        shard.leader.compact();
+        shard.leader.maintains = false;
+        shard.settle(0);
+        List<String> before = shard.leader.objectsAboveFrontier();
+        assertThat(before).isNotEmpty();
+
+        salvageInPlace(catalog().entries().stream()
+                .filter(CatalogEntry::isCompacted)
+                .findFirst()
+                .orElseThrow());
+
+        assertThat(catalog().entries()).noneMatch(entry -> before.contains(KEYS.segment(entry.name())));
+        shard.leader.replace();
+        records.checkAll();
+    }
+
+    /** Loses an object whose records the leader still has in its own segments. */
+    private void salvageInPlace(CatalogEntry lost) throws IOException {
         damage(lost, -1);
         shard.store.delete(List.of(KEYS.segment(lost.name())));
         shard.leader.files.close();
@@ -272,10 +304,6 @@ class LogSalvageTest {
         shard.leader.files.open();
         shard.leader.kill();
         shard.settle();
-
-        assertThat(catalog().endLsn()).isGreaterThanOrEqualTo(lost.info().endLsn());
-        shard.leader.replace();
-        records.checkAll();
     }
 
     /** Writes often to the low partitions, so that the high ones skip objects. */

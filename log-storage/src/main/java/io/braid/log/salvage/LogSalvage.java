@@ -100,8 +100,10 @@ public final class LogSalvage implements AutoCloseable {
         Catalog catalog = state.catalog();
         List<CatalogEntry> duplicates =
                 catalog.entries().stream().filter(entry -> !state.reads(entry)).toList();
-        if (duplicates.stream().map(CatalogEntry::name).anyMatch(damaged::containsKey)) {
-            // The snapshot has these records too, and the leader uploads them again.
+        if (catalog.entries().stream()
+                .anyMatch(entry -> damaged.containsKey(entry.name()) && (entry.isCompacted() || !state.reads(entry)))) {
+            // The snapshot has these records too, and the leader uploads them again. Even an intact object omits the
+            // batches that a compacted one has superseded, so it must not replace their last copies.
             catalog = catalog.next(catalog.name(), state.frontierLsn(), duplicates, List.of());
         }
         List<CatalogEntry> broken = catalog.entries().stream()
