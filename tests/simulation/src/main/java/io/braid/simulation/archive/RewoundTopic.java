@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** A live topic that an operator restores in place, under faults. */
+/** A deleted and re-created topic that an operator replaces with its former records, under faults. */
 final class RewoundTopic extends Actor {
     private final BackupOperator operator;
     private final List<SimProcess.Task> checks = new ArrayList<>();
@@ -27,10 +27,10 @@ final class RewoundTopic extends Actor {
         this.operator = operator;
     }
 
-    /** Writes before and after a restore point, and replaces the topic with that point. */
+    /** Writes before and after a restore point, re-creates the topic, and replaces it with that point. */
     void rewind(SeededRandom random) throws Exception {
         String name = BackupOperator.IN_PLACE + rounds++;
-        Uuid original = cluster.topics.create(name, 2).id();
+        cluster.topics.create(name, 2);
         TopicHistory history = cluster.ledger.add(name, 2);
         TopicWriter writer = new TopicWriter(cluster, name + "-writer");
         write(writer, history, random);
@@ -43,12 +43,15 @@ final class RewoundTopic extends Actor {
         List<Write> kept = point.get().owed.stream()
                 .filter(write -> write.topic == history)
                 .toList();
+        // A restore never replaces the topic that its point has.
+        cluster.topics.delete(name, id -> {});
+        Uuid occupant = cluster.topics.create(name, 1).id();
         RestoreSpec spec =
                 new RestoreSpec(TopicScope.topic(name), name, List.of(), false, RestoreSpec.OnConflict.REPLACE);
         if (operator.send(new StartRestoreRequest(spec, point.get().id.name(), false), RestoresResponse.class, random)
                 .isPresent()) {
             checks.add(() -> {
-                world.check(!cluster.image().hasTopic(original), "a restore replaces its topic", () -> name);
+                world.check(!cluster.image().hasTopic(occupant), "a restore replaces its topic", () -> name);
                 new CopyReader(cluster, cluster.ledger, "").require(kept);
                 for (var record : cluster.topics.read(List.of(name))) {
                     Write write = cluster.ledger.find(Write.valueOf(record));
