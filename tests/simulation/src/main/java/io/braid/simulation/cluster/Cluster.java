@@ -116,7 +116,8 @@ public final class Cluster {
         machines.forEach(Machine::start);
         awaitServing();
         image = machine(1).image();
-        // Kafka's admin client waits an hour for the ApiVersions response of a silent broker, unless it bootstraps again.
+        // Kafka's admin client waits an hour for the ApiVersions response of a silent broker, unless it bootstraps
+        // again.
         admin = Admin.create(clientSettings(
                 "request.timeout.ms=5000",
                 "default.api.timeout.ms=15000",
