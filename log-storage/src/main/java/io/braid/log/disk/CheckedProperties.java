@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -19,18 +20,22 @@ import java.util.TreeMap;
 public final class CheckedProperties {
     public static final String CRC = "crc";
 
+    /** The end of a file with a checksum, where # is a hex digit. */
+    private static final String CRC_LINE = "\n" + CRC + "=########\n";
+
     private CheckedProperties() {}
 
     /** Returns the properties in a file, or empty if the file is corrupt. */
     public static Optional<Properties> read(Path file) throws IOException {
+        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
         Properties properties = new Properties();
         try {
-            properties.load(new StringReader(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1)));
+            properties.load(new StringReader(text));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // a malformed escape
         }
         Object crc = properties.remove(CRC);
-        boolean intact = crc == null ? !hasMergedCrc(properties) : crc.equals(Checksums.hexOf(lines(properties)));
+        boolean intact = crc == null ? !endsWithCorruptCrc(text) : crc.equals(Checksums.hexOf(lines(properties)));
         return intact ? Optional.of(properties) : Optional.empty();
     }
 
@@ -50,10 +55,19 @@ public final class CheckedProperties {
         DurableFiles.writeAtomically(file, Checksums.withCrcLine(lines(properties)));
     }
 
-    /** Detects a corrupt line break before the checksum, which would otherwise look like a file of an older version. */
-    private static boolean hasMergedCrc(Properties properties) {
-        return properties.values().stream()
-                .anyMatch(value -> value.toString().matches("(?s).*" + CRC + "=[0-9a-f]{8}"));
+    /** Detects a checksum line with up to two corrupt bytes, which would otherwise look like a file of an older version. */
+    private static boolean endsWithCorruptCrc(String text) {
+        int start = text.length() - CRC_LINE.length();
+        if (start < 0) {
+            return false;
+        }
+        int differences = 0;
+        for (int i = 0; i < CRC_LINE.length(); i++) {
+            char found = text.charAt(start + i);
+            boolean matches = CRC_LINE.charAt(i) == '#' ? HexFormat.isHexDigit(found) : CRC_LINE.charAt(i) == found;
+            differences += matches ? 0 : 1;
+        }
+        return differences <= 2;
     }
 
     private static String lines(Properties properties) {
