@@ -48,7 +48,7 @@ final class GatewayFetches {
     void onRequest(RequestContext context) {
         waiting.add(context);
         if (waiting.size() == 1) {
-            serve(context);
+            serve(context, false);
         }
     }
 
@@ -71,7 +71,8 @@ final class GatewayFetches {
         return true;
     }
 
-    private void serve(RequestContext context) {
+    /** @param pipelined whether the fetch arrived before the response to the previous one */
+    private void serve(RequestContext context, boolean pipelined) {
         FetchRequestData request = (FetchRequestData) context.body();
         boolean byId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
         int epoch = request.sessionEpoch();
@@ -90,9 +91,9 @@ final class GatewayFetches {
             started.update(request);
             new Round(context, request, started, true).sendFetches();
         } else if (request.sessionId() != session.id() || session.id() == SplitSession.NONE) {
-            done(context, new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+            reject(context, pipelined, new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
         } else if (epoch != session.nextEpoch()) {
-            done(context, failed(Errors.INVALID_FETCH_SESSION_EPOCH));
+            reject(context, pipelined, failed(Errors.INVALID_FETCH_SESSION_EPOCH));
         } else if (session.byTopicId() != byId) {
             done(context, failed(Errors.FETCH_SESSION_TOPIC_ID_ERROR));
         } else {
@@ -116,12 +117,29 @@ final class GatewayFetches {
         return new FetchResponseData().setErrorCode(error.code()).setSessionId(session.id());
     }
 
+    /**
+     * Rejects a fetch that does not continue the session. Kafka's consumer pipelines such fetches after it has seen one
+     * node id at two addresses. It then matches each response with the wrong request, until the connection closes.
+     */
+    private void reject(RequestContext context, boolean pipelined, FetchResponseData response) {
+        if (pipelined) {
+            finish(() -> context.close("the client's concurrent fetches conflict in one fetch session; "
+                    + "advertise the same address for all gateways that a client uses"));
+        } else {
+            done(context, response);
+        }
+    }
+
     private void done(RequestContext context, FetchResponseData response) {
+        finish(() -> context.reply(response));
+    }
+
+    private void finish(Runnable reply) {
         waiting.poll();
         RequestContext next = waiting.peek(); // onRequest serves a fetch that arrives during the reply
-        context.reply(response);
+        reply.run();
         if (next != null) {
-            serve(next);
+            serve(next, true);
         }
     }
 

@@ -26,6 +26,7 @@ import io.braid.protocol.watch.WatchApi;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -65,6 +67,8 @@ import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -478,6 +482,28 @@ public class GatewayTest {
         }
     }
 
+    @Test
+    void conflictingPipelinedFetchClosesTheConnection() throws Exception {
+        topic("pipelined");
+        ApiCatalog catalog = ApiCatalog.builder().kafka(ApiKeys.FETCH).build();
+        try (Connection gateway = new Connection(cluster.gateway(1), catalog)) {
+            var partitions = new FetchRequestData.FetchTopic()
+                    .setTopic("pipelined")
+                    .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1_000)));
+            int session = gateway.fetch(
+                            new FetchRequestData().setSessionEpoch(0).setTopics(List.of(partitions)))
+                    .get()
+                    .sessionId();
+            var first = new FetchRequestData().setSessionId(session).setSessionEpoch(1);
+            assertThat(gateway.fetch(first.duplicate().setSessionEpoch(7)).get().errorCode())
+                    .isEqualTo(Errors.INVALID_FETCH_SESSION_EPOCH.code());
+
+            var unused = gateway.fetch(first.duplicate().setMinBytes(1).setMaxWaitMs(3_000));
+            assertThatThrownBy(gateway.fetch(first)::get).hasCauseInstanceOf(IOException.class);
+            assertThat(gateway.client.isOpen()).isFalse();
+        }
+    }
+
     /** Sends requests that Kafka's clients do not send. */
     private static final class Connection implements AutoCloseable {
         private final EventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -494,6 +520,11 @@ public class GatewayTest {
         <T> T call(ApiMessage request, Class<T> response) throws Exception {
             return response.cast(client.send(request.apiKey(), (short) 0, request, Duration.ofSeconds(30))
                     .get());
+        }
+
+        CompletableFuture<FetchResponseData> fetch(FetchRequestData request) {
+            return client.send(request.apiKey(), (short) 12, request, Duration.ofSeconds(30))
+                    .thenApply(FetchResponseData.class::cast);
         }
 
         @Override
