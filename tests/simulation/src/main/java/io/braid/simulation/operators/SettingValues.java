@@ -42,7 +42,7 @@ final class SettingValues {
             "retention", ".*retention.(ms|bytes|paused)|.*timestamp.type",
             "compaction", "compression.type|min.cleanable.dirty.ratio|.*compaction.lag.ms|segment.ms",
             "balancer", "balancer.*",
-            "archive", ".*remote.storage.enable|.*retention.paused",
+            "archive", ".*remote.storage.enable|.*retention.paused|local.retention.(ms|bytes)",
             "queues", "share.(?!assignment|heartbeat).*|errors.deadletterqueue.*");
 
     private SettingValues() {}
