@@ -47,6 +47,8 @@ final class Departure extends MoveTask {
     private long copiedEnd;
     /** The end of the last chunk that had only {@link DeletedProducers}. The log start offset is expected beyond it. */
     private long headersEnd;
+    /** The highest offset of a transactional batch that was read without records, or -1. The reading thread writes it. */
+    private volatile long emptiedOffset = -1;
 
     private boolean caughtUp;
     /** Whether the target has fsynced the copy, so that a power failure after the switch loses only recent records. */
@@ -121,7 +123,10 @@ final class Departure extends MoveTask {
         } else if (caughtUp && !flushed) {
             flushCopy();
         } else if (suspended != null
-                || (caughtUp && nowMs >= nextPauseMs && writers().isPresent())) {
+                || (caughtUp
+                        && nowMs >= nextPauseMs
+                        && writers().isPresent()
+                        && copiesOpenTransactions(host.copies().position(row())))) {
             handOver(nowMs);
         } else if (caughtUp) {
             caughtUp = false;
@@ -195,6 +200,24 @@ final class Departure extends MoveTask {
         return Optional.of(writers);
     }
 
+    /**
+     * Returns whether the target's open transactions start at the same offsets. A batch that an erasure has emptied opens
+     * none there. The partition would then get no marker, although a mirror link may have copied the batch's records.
+     */
+    private boolean copiesOpenTransactions(CopyPosition position) {
+        return position.firstOpenOffset() > emptiedOffset;
+    }
+
+    private byte[] noteEmptiedBatches(byte[] batches) {
+        ByteBuffer bytes = ByteBuffer.wrap(batches);
+        for (int at = 0; at < batches.length; at += BatchHeader.sizeInBytes(bytes, at)) {
+            if (BatchHeader.isTransactional(bytes, at) && BatchHeader.count(bytes, at) == 0) {
+                emptiedOffset = Math.max(emptiedOffset, BatchHeader.baseOffset(bytes, at));
+            }
+        }
+        return batches;
+    }
+
     private void handOver(long nowMs) {
         if (suspended == null) {
             Optional<Allowance> unthrottled = environment.reserve(key.topicId(), partition, false);
@@ -241,7 +264,7 @@ final class Departure extends MoveTask {
         long from = copiedEnd;
         long first = Math.max(from, logStart);
         CompletableFuture<byte[]> read = first < highWatermark
-                ? host.read(row, first, highWatermark, allowance.maxBytes())
+                ? host.read(row, first, highWatermark, allowance.maxBytes()).thenApply(this::noteEmptiedBatches)
                 : CompletableFuture.completedFuture(new byte[0]);
         offered |= handover.isPresent();
         gap = read.handle((batches, failure) ->
@@ -267,7 +290,7 @@ final class Departure extends MoveTask {
                             relocation.leaderEpoch(leaderEpoch),
                             page.bytes(),
                             false,
-                            handover.filter(last -> end == position.endOffset()));
+                            handover.filter(last -> end == position.endOffset() && copiesOpenTransactions(position)));
                     return send(chunk);
                 });
         after(

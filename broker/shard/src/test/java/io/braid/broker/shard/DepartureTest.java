@@ -10,10 +10,14 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
+import io.braid.broker.transaction.TransactionEnd;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.ErasedKeys;
+import io.braid.image.Erasure;
+import io.braid.image.ErasureTarget;
 import io.braid.image.Location;
 import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
@@ -22,6 +26,7 @@ import io.braid.image.PoolClass;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicScope;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +36,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -305,6 +313,56 @@ class DepartureTest {
         source.host.moves().yieldToBackup(source.nowMs);
         acknowledge(4);
         assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Switch.class);
+    }
+
+    /** The erased batch is copied before the pause, or in the chunk that would carry the handover. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void moveWaitsForAnOpenTransactionWithAnErasedBatch(boolean inLastChunk) {
+        acknowledge(inLastChunk ? 3 : 0);
+        byte[] key = {1};
+        var batch = MemoryRecords.withTransactionalRecords(
+                Compression.NONE, TestBatches.PRODUCER, (short) 0, 0, new SimpleRecord(key, key));
+        var joined = source.host.moves().join(new MoveRequest.Writer("writer", TestBatches.PRODUCER, (short) 0));
+        var appended = source.append(new PartitionAppend(TOPIC, 0, batch.buffer(), 0, -1));
+        source.settle();
+        assertThat(List.of(joined, appended)).noneMatch(CompletableFuture::isCompletedExceptionally);
+        erase(key, 4);
+        acknowledge(inLastChunk ? 1 : 0);
+        replicate();
+
+        for (int i = 0; i < 20; i++) {
+            acknowledge(1);
+            pass(100);
+        }
+        assertThat(copiedEnd).isEqualTo(4);
+        assertThat(surroundings.steps).isEmpty();
+        assertThat(surroundings.suspended).isFalse();
+
+        var commit = new TransactionEnd(TestBatches.PRODUCER, (short) 0, true, TransactionEnd.ANY_STAMP);
+        source.host.transactions().end(0, commit, topic -> 1, source.nowMs, error -> {});
+        source.settle();
+        replicate();
+        for (int i = 0; i < 10; i++) {
+            pass(500);
+            acknowledge(5);
+        }
+        assertThat(copiedEnd).isEqualTo(5);
+        assertThat(surroundings.steps).singleElement().isInstanceOf(MoveStep.Switch.class);
+    }
+
+    private void erase(byte[] key, long endOffset) {
+        source.erasures.follow(surroundings::image);
+        var target =
+                new ErasureTarget(ErasureTarget.Kind.KEYS, "t", TOPIC, List.of(new ErasureTarget.End(0, endOffset)));
+        apply(new MetadataRecord.ErasureChanged(new Erasure(
+                new Erasure.Request(1, TopicScope.topic("t"), 1, "", source.nowMs, Long.MAX_VALUE / 2),
+                Erasure.Origin.LOCAL,
+                Erasure.State.RUNNING,
+                1,
+                ErasedKeys.of(Uuid.ONE_UUID, List.of(key)),
+                List.of(target),
+                List.of())));
     }
 
     private void relocate(Relocation next) {

@@ -43,6 +43,7 @@ final class ManualShard implements AutoCloseable {
     final StateBudget budget = new StateBudget(BUDGET_BYTES);
     final StateCounters counters = new StateCounters();
     final OpenTransactionLimit transactionLimit = new OpenTransactionLimit();
+    final ErasureIndex erasures = new ErasureIndex();
     final List<Runnable> reads = new ArrayList<>();
     final ArrayDeque<Runnable> background = new ArrayDeque<>();
     final ShardThread thread = new ShardThread(TestClocks.steady(() -> 0), "manual");
@@ -100,7 +101,7 @@ final class ManualShard implements AutoCloseable {
                         reads::add,
                         new ExpiryKeys(),
                         () -> KeyIndexPolicy.NONE,
-                        new ErasureIndex()));
+                        erasures));
         thread.add(host);
     }
 

@@ -101,8 +101,8 @@ class ErasedKeysTest {
             batch(transactional, topic, "ann=SECRET", "bob=aborted");
             transactional.abortTransaction();
             transactional.beginTransaction();
-            batch(transactional, topic, "ann=SECRET");
-            batch(transactional, topic, "bob=2", "ann=SECRET");
+            // A batch without remaining records would delay the move until the commit.
+            batch(transactional, topic, "ann=SECRET", "bob=2", "ann=SECRET");
             assertThat(history(topic, "ann")).containsExactly(0L, 2L, 3L);
 
             erase(topic, "ann", ErasureTarget.Kind.KEYS, topic, LATER);
