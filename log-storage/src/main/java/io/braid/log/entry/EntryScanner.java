@@ -197,6 +197,22 @@ public final class EntryScanner {
         return false;
     }
 
+    /**
+     * After {@link Step#END}, returns whether all further entries are in the unfinished document at this position. A
+     * writer sets the frame header last, so a killed process can leave one. Does not move this scanner.
+     *
+     * @param flushedLsn the LSN below which all documents are known to be finished
+     */
+    public boolean atUnfinishedDocument(long flushedLsn) throws IOException {
+        EntryScanner ahead = new EntryScanner(reader, logTag, position, WINDOW_BYTES);
+        for (long next = position + FRAME_BYTES; ahead.search(ANY_LSN); next = ahead.endPosition) {
+            if (ahead.entryPosition != next || ahead.lsn() < flushedLsn) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns the aligned number of zero bytes at an index of the window, up to a limit. */
     private int zerosAt(int index) {
         int length = Math.min(ZEROS.capacity(), window.limit() - index);

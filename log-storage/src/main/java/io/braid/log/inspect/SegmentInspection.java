@@ -112,14 +112,16 @@ final class SegmentInspection {
             SegmentPath segment, SegmentTally tally, EntryScanner scanner, EntryScanner.Step step, long size)
             throws IOException {
         long at = scanner.position();
-        if (step == EntryScanner.Step.END && (scanner.atEndMark() || at >= size)) {
+        boolean sealed = !segment.is(UNSEALED);
+        long flushedLsn = checkpoint.map(found -> found.at().lsn()).orElse(0L);
+        if (step == EntryScanner.Step.END
+                && (scanner.atEndMark() || at >= size || (!sealed && scanner.atUnfinishedDocument(flushedLsn)))) {
             return false;
         }
         if (scanner.search(EntryScanner.ANY_LSN)) {
             problem(tally, segment.path(), at, "no valid entry up to " + scanner.entryPosition());
             return true;
         }
-        boolean sealed = !segment.is(UNSEALED);
         if (sealed || step == EntryScanner.Step.INVALID) {
             problem(
                     tally,
