@@ -37,6 +37,10 @@ final class IdleCheckpoint {
         if (active == null || log.tail().idleMs(nowMs) < IDLE_MS || Math.abs(nowMs - lastMs) < INTERVAL_MS) {
             return;
         }
+        // Event loops serve recent writes only until the segment is sealed, so sealing would slow these readers down.
+        if (active.hasRecentReaders()) {
+            return;
+        }
         long costBytes = Math.max(active.endPosition(), checkpoints.bytesSince())
                 + (long) BATCH_COST_BYTES * active.rows().rows();
         long minBytes = Math.max(config.segmentBytesMin(), config.checkpointMinBytes() / REPLAY_SHARE);

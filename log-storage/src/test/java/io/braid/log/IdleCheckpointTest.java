@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
+import io.braid.log.read.PartitionView;
 import io.braid.log.state.StateBudget;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +27,8 @@ class IdleCheckpointTest {
     @ValueSource(booleans = {false, true})
     void restartAfterAPauseReplaysNothingAndFindsEveryIndex(boolean newestFormats) {
         LogFormats formats = newestFormats ? LogFormats.newest() : LogFormats.compatible();
-        try (LogFixture log =
-                new LogFixture(temp.resolve("log"), CONFIG.withState(new StateBudget(1 << 28), formats))) {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), CONFIG.withState(new StateBudget(1 << 28), formats))
+                .withManualClock()) {
             write(log, BURST);
             byte[] expected = log.readAll(1);
             pass(log, IdleCheckpoint.IDLE_MS - 1);
@@ -83,6 +85,53 @@ class IdleCheckpointTest {
             log.maintain();
 
             assertThat(log.log.tail().active()).isNull();
+        }
+    }
+
+    @Test
+    void consumerOfABurstFinishesBeforeTheSegmentIsSealed() {
+        try (LogFixture log = new LogFixture(temp, CONFIG).withManualClock()) {
+            write(log, BURST);
+            consume(log, 2 * IdleCheckpoint.IDLE_MS);
+            assertThat(log.view(1).hot(0)).isTrue();
+
+            pass(log, 1_000);
+
+            assertThat(log.log.tail().active()).isNull();
+        }
+    }
+
+    @Test
+    void consumerThatNeverFinishesDelaysTheCheckpointOnlyWhileTheWritesAreRecent() {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), CONFIG).withManualClock()) {
+            write(log, BURST);
+            consume(log, 21_000);
+            log.kill(temp.resolve("killed"));
+
+            assertThat(log.events.replayedEntries).isZero();
+        }
+    }
+
+    @Test
+    void consumerAtTheLogEndDoesNotDelayTheCheckpoint() throws IOException {
+        try (LogFixture log = new LogFixture(temp, CONFIG).withManualClock()) {
+            write(log, BURST);
+            log.nowMs += IdleCheckpoint.IDLE_MS;
+            PartitionView view = log.view(1);
+            assertThat(view.hot(view.nextOffset())).isTrue();
+            assertThat(LogFixture.bytes(view.read(view.nextOffset(), 1 << 16, true, Long.MAX_VALUE, LogFixture.ALLOC)))
+                    .isEmpty();
+
+            log.maintain();
+
+            assertThat(log.log.tail().active()).isNull();
+        }
+    }
+
+    private static void consume(LogFixture log, long ms) {
+        for (long elapsedMs = 0; elapsedMs < ms; elapsedMs += 500) {
+            assertThat(log.readAll(1)).isNotEmpty();
+            pass(log, 500);
         }
     }
 

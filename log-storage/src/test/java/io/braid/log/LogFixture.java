@@ -14,6 +14,7 @@ import io.braid.log.retention.RetentionPolicy;
 import io.braid.log.retention.RetentionScan;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import io.braid.protocol.runtime.NodeClock;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -42,6 +43,7 @@ final class LogFixture implements AutoCloseable {
     LogConfig config;
     SegmentStore store = SegmentStore.LOCAL;
     DiskDriver driver = LogDirectory.SYSTEM_DRIVER;
+    NodeRuntime runtime = NodeRuntime.SYSTEM;
     SharedMemory memory;
     Path path;
     LogDirectory directory;
@@ -65,7 +67,7 @@ final class LogFixture implements AutoCloseable {
 
     void open() {
         try {
-            directory = LogDirectory.open(path, config, events, store, NodeRuntime.SYSTEM, driver, memory);
+            directory = LogDirectory.open(path, config, events, store, runtime, driver, memory);
             log = directory.open(0);
             if (counts) {
                 log.countRecords();
@@ -73,6 +75,23 @@ final class LogFixture implements AutoCloseable {
         } catch (IOException | LogDirectoryException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Reopens the log with a clock that advances only with {@link #nowMs}. */
+    LogFixture withManualClock() {
+        runtime = runtime.withClock(new NodeClock() {
+            @Override
+            public long nowNs() {
+                return nowMs * 1_000_000;
+            }
+
+            @Override
+            public long wallMs() {
+                return nowMs;
+            }
+        });
+        reopen();
+        return this;
     }
 
     /** Makes new entries use one LSN per record. */

@@ -294,6 +294,11 @@ public final class Segment {
         return isSealed() || !file.recent().covers(position, clock.nowNs());
     }
 
+    /** Returns whether the recent writes of an unsealed segment are being read, according to {@link #mayBeCold}. */
+    public boolean hasRecentReaders() {
+        return file.recent().hasReaders(clock.nowNs());
+    }
+
     /** Returns the index of a sealed segment, opening it on first use. Any thread; blocks. */
     public SegmentIndex index() throws IOException {
         SegmentIndex open = index;

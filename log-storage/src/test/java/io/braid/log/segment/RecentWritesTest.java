@@ -17,6 +17,21 @@ class RecentWritesTest {
     }
 
     @Test
+    void onlyReadsOfRecentWritesCountAsReaders() {
+        long nowNs = Long.MAX_VALUE; // the clock wraps around
+        recent.onWrite(10, nowNs);
+        assertThat(recent.covers(9, nowNs)).isFalse();
+        assertThat(recent.hasReaders(nowNs)).isFalse();
+
+        assertThat(recent.covers(10, nowNs)).isTrue();
+        assertThat(recent.hasReaders(nowNs + RecentWrites.READ_PAUSE_NS - 1)).isTrue();
+        assertThat(recent.hasReaders(nowNs + RecentWrites.READ_PAUSE_NS)).isFalse();
+
+        assertThat(recent.covers(10, nowNs + RecentWrites.OLD_NS)).isFalse();
+        assertThat(recent.hasReaders(nowNs + RecentWrites.OLD_NS)).isFalse();
+    }
+
+    @Test
     void distinguishesRecentFromOldWritesAtAnyWriteRate() {
         Random random = new Random(1);
         List<Long> writtenNs = new ArrayList<>(); // by position
