@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
@@ -13,8 +14,9 @@ import java.util.function.Supplier;
  *
  * <p>A client may read until it reaches an end offset that it was given, so that offset must not decrease when the last
  * record is deleted. Within a leader epoch the {@link ViewMark} ensures this. A new leader has only the log, so it
- * overestimates: it includes older batches of deleted topics, whose names it cannot know, and if it finds no batch at
- * all, it returns the offset below which entries have been removed from the log.
+ * overestimates: it includes older batches of deleted topics, whose names it cannot know. If the view has no record
+ * left, it returns the start of its epoch. No lower offset is safe, because each replica removes deleted batches at its
+ * own pace, and an earlier leader may have reported any offset up to that one.
  *
  * <p>Used by one thread for one request; blocks.
  */
@@ -46,26 +48,31 @@ record ViewEnds(SharedLogSnapshot sharedLog, ViewMark mark, Supplier<ViewTopics>
         ViewTopics shown = topics.get();
         long known = Math.min(limit, Math.max(from, mark.unknownBelow()));
         try {
-            long end = lastEnd(shown, known, limit);
+            long end = lastEnd(shown, LogStarts.ZERO, known, limit);
             if (end == NONE) {
-                end = lastEnd(withDeleted(shown), Math.max(0, from), known);
+                end = lastEnd(withDeleted(shown), LogStarts.ZERO, Math.max(0, from), known);
             }
-            long intactFrom = sharedLog.offsets().of(sharedLog.entries().startLsn());
-            return end == NONE && from < 0 ? Math.min(intactFrom, known) : end;
+            boolean mayBeTooLow = from < 0 && end < known && lastEnd(shown, sharedLog.starts(), 0, end) == NONE;
+            return mayBeTooLow ? known : end;
         } catch (CorruptBatchException e) {
             return limit; // a fetch that reaches the corrupt batch reports it
         }
     }
 
-    /** Returns the end of the last batch in a range, an upper bound for it if the budget runs out, or {@link #NONE}. */
-    private long lastEnd(LogOrderReader.Topics wanted, long from, long limit) throws IOException {
+    /**
+     * Returns the end of the last batch in a range, an upper bound for it if the budget runs out, or {@link #NONE}.
+     * Ignores the batches below the given log start offsets.
+     */
+    private long lastEnd(LogOrderReader.Topics wanted, LogStarts starts, long from, long limit) throws IOException {
         ViewScan scan = new ViewScan(sharedLog, mark, wanted, budgetBytes);
         long[] end = {NONE};
-        long reached = scan.backwards(limit, from, (low, high) -> {
-            end[0] = scan.lastEnd(low, high);
-            return end[0] == NONE;
-        });
-        return end[0] == NONE && reached > from ? reached : end[0];
+        try (LogStarts.Reader reader = starts.reader()) {
+            long reached = scan.backwards(limit, from, (low, high) -> {
+                end[0] = scan.lastEnd(low, high, reader);
+                return end[0] == NONE;
+            });
+            return end[0] == NONE && reached > from ? reached : end[0];
+        }
     }
 
     private static LogOrderReader.Topics withDeleted(ViewTopics shown) {

@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
+import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
@@ -168,10 +169,10 @@ final class ViewScan {
     }
 
     /**
-     * Returns the end of the last batch in a window, or -1. It downloads nothing, and so takes an archived transaction
-     * marker, or a batch that a move has copied, for a record.
+     * Returns the end of the last batch in a window that is not below its log start offset, or -1. It downloads nothing,
+     * and so takes an archived transaction marker, or a batch that a move has copied, for a record.
      */
-    long lastEnd(long from, long to) throws IOException {
+    long lastEnd(long from, long to, LogStarts.Reader starts) throws IOException {
         long[] end = {-1};
         LogOrderReader.Topics local = new LogOrderReader.Topics() {
             @Override
@@ -197,7 +198,10 @@ final class ViewScan {
             }
         };
         read(from, to, Integer.MAX_VALUE, local, (batch, first, last) -> {
-            end[0] = Math.max(end[0], last);
+            long logStart = starts.of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
+            if (BatchHeader.lastOffset(batch.bytes(), batch.at()) >= logStart) {
+                end[0] = Math.max(end[0], last);
+            }
             return true;
         });
         return end[0];

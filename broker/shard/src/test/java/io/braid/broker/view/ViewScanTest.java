@@ -113,6 +113,23 @@ class ViewScanTest {
     }
 
     @Test
+    void newLeaderOverestimatesOnlyAViewWithoutRecords() throws IOException {
+        long epochStart = batchEnds.get(batchEnds.size() - 2);
+        ViewImage empty = new ViewImage(new TopicImage(
+                VIEW.id(), "view", 1, false, PLACEMENT, Configs.of(Map.of(TopicImage.VIEW_OF, "none."))));
+        ViewEnds ofEmpty = new ViewEnds(
+                whole,
+                new ViewMarks(epochStart).of(VIEW.id()),
+                () -> new ViewTopics(IMAGE, new TopicNames(0).of(0, IMAGE), empty),
+                ViewScan.BUDGET_BYTES);
+
+        assertThat(ofEmpty.highWatermark(whole.endOffset())).isEqualTo(epochStart);
+        assertThat(ends(new ViewMarks(epochStart).of(VIEW.id()), ViewScan.BUDGET_BYTES)
+                        .highWatermark(whole.endOffset()))
+                .isEqualTo(endBelow(whole.endOffset()));
+    }
+
+    @Test
     void exhaustedBudgetGivesAStableUpperBound() throws IOException {
         ViewMark mark = newMark();
         long exact = endBelow(whole.endOffset());

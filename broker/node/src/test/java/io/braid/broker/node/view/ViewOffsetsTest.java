@@ -225,6 +225,35 @@ class ViewOffsetsTest {
         }
     }
 
+    /** An earlier leader that had merged its segments may have reported any of its offsets for these views. */
+    @Test
+    void consumerOfAViewWithoutRecordsReachesEveryOffsetOfEarlierLeaders() throws Exception {
+        List<TopicPartition> views = List.of(createView("unused"), createView("dropped"), createView("trimmed"));
+        TopicPartition last = createView("last");
+        send("dropped.1", "deleted");
+        send("trimmed.1", "deleted");
+        admin.deleteTopics(List.of("dropped.1")).all().get();
+        admin.deleteRecords(Map.of(new TopicPartition("trimmed.1", 0), RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get();
+        send("last.1", "kept");
+        long shardEnd = end(last, IsolationLevel.READ_UNCOMMITTED);
+        stop();
+        open();
+
+        for (TopicPartition view : views) {
+            long end = end(view, IsolationLevel.READ_COMMITTED);
+            assertThat(end).as(view.topic()).isGreaterThanOrEqualTo(shardEnd);
+            assertThat(tail(view, 10)).isEmpty();
+            try (KafkaConsumer<byte[], byte[]> consumer = consumer(view, 0)) {
+                while (consumer.position(view) < end) {
+                    assertThat(consumer.poll(Duration.ofMillis(20))).isEmpty();
+                }
+                assertThat(consumer.position(view)).isEqualTo(end(view, IsolationLevel.READ_UNCOMMITTED));
+            }
+        }
+    }
+
     private TopicPartition createView(String name) throws Exception {
         NewTopic view = new NewTopic(name, Optional.empty(), Optional.empty()).configs(Map.of("view.of", name + "."));
         admin.createTopics(List.of(view)).all().get();
