@@ -112,12 +112,15 @@ public final class ReaderTrails {
      */
     public synchronized Loss onRead(Reader reader, int key, long stamp, long from, long first, long next, long nowNs) {
         long position = from <= 0 ? first : from;
+        long requested = from == 0 && !reader.isHttp() ? 0 : position;
         Trail own = null;
         boolean covered = false;
         for (Trail trail : trails) {
+            // A read from offset 0 that was cut short, as by a merge, finds a later first record when it is repeated.
+            boolean repeats = requested == 0 && trail.requested == 0 && trail.reader.equals(reader);
             if (trail.key == key
                     && trail.stamp >= stamp
-                    && trail.has(position, nowNs)
+                    && (repeats || trail.has(position, nowNs))
                     && trail.reader.application.equals(reader.application)) {
                 covered = true;
                 // An HTTP reader has no lasting connection, but it only moves forward.
@@ -131,10 +134,10 @@ public final class ReaderTrails {
         }
         if (own != null) {
             trails.remove(own);
-            trails.add(new Trail(reader, key, own.stamp, own.from, position, Math.max(own.to, next), nowNs));
+            trails.add(new Trail(reader, key, own.stamp, own.from, requested, Math.max(own.to, next), nowNs));
             return Loss.NONE;
         }
-        trails.add(new Trail(reader, key, stamp, first, position, next, nowNs));
+        trails.add(new Trail(reader, key, stamp, first, requested, next, nowNs));
         if (trails.size() > MAX_TRAILS) {
             trails.remove();
         }

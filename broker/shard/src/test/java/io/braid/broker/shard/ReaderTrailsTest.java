@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReaderTrailsTest {
     private static final int KEY = 1;
@@ -60,6 +61,21 @@ class ReaderTrailsTest {
         assertThat(trails.onRead(reader, KEY, 100, 20, 21, 30, ReaderTrails.REWIND_NS))
                 .as("after a pause")
                 .isEqualTo(Loss.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 5})
+    void interruptedReadFromOffsetZeroIsReportedOnce(long reached) {
+        assertThat(trails.onRead(reader, KEY, 100, 0, reached, reached, 0)).isEqualTo(Loss.POSSIBLE);
+        assertThat(trails.onRead(reader, KEY, 100, 0, 11, 20, 0)).isEqualTo(Loss.NONE);
+        assertThat(trails.onRead(reader, KEY, 100, 20, 21, 30, 0)).isEqualTo(Loss.NONE);
+    }
+
+    @Test
+    void interruptedReadExcusesNeitherAnotherConnectionNorALaterExpiry() {
+        assertThat(trails.onRead(reader, KEY, 100, 0, 0, 0, 0)).isEqualTo(Loss.POSSIBLE);
+        assertThat(trails.onRead(reader("here", "a"), KEY, 100, 0, 11, 20, 0)).isEqualTo(Loss.POSSIBLE);
+        assertThat(trails.onRead(reader, KEY, 101, 0, 11, 20, 0)).isEqualTo(Loss.POSSIBLE);
     }
 
     @Test
