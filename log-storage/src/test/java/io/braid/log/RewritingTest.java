@@ -32,8 +32,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a rewritten segment holds the live batches in sorted order and that nothing else changes. */
@@ -167,6 +169,27 @@ class RewritingTest {
         log.reopen();
         assertSame(wanted);
         assertThat(log.events.corruptions).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 0", "0, 2, 0", "3, 0, 1", "3, 2, 1"})
+    @Timeout(60)
+    void partlyDeletedBatchCausesNoMerge(int earlierBatches, int laterBatches, int merges) {
+        for (int i = 0; i < earlierBatches; i++) {
+            log.append(0, 100, 200);
+        }
+        log.append(0, 100, 400);
+        for (int i = 0; i < laterBatches; i++) {
+            log.append(0, 1, 100);
+        }
+        deleteBelow(0, 100 * earlierBatches + 99);
+        log.log.rollActive();
+        byte[] wanted = log.readAll(0);
+
+        settle();
+
+        assertThat(log.events.rewritten).hasSize(merges);
+        assertThat(log.readAll(0)).isEqualTo(wanted);
     }
 
     /** Makes half of each segment's batches dead, with the live batches spread over all partitions. */

@@ -242,7 +242,7 @@ public final class SegmentIndex implements AutoCloseable {
     }
 
     /** Returns the row of the oldest batch that ends at or after {@code offset}, or -1. */
-    int ceiling(DirectoryEntry entry, long offset) throws IOException {
+    public int ceiling(DirectoryEntry entry, long offset) throws IOException {
         return oldestWhere(entry, (batch, limit) -> batch.lastOffset() >= limit, offset, guess(entry, offset));
     }
 

@@ -188,7 +188,8 @@ final class SegmentUsage {
 
     /**
      * Estimates the live fraction from offsets. Exact except in the segment that contains the log start offset or the
-     * compacted end offset.
+     * compacted end offset. A partly deleted batch counts as live, because a merge keeps all of it, and would otherwise
+     * be repeated forever.
      */
     private static double liveShare(
             Segment segment, DirectoryEntry entry, TableReader partitions, CompactedCursor compacted)
@@ -201,8 +202,13 @@ final class SegmentUsage {
         if (entry.lastOffset() < compactedEnd) {
             return 0;
         }
-        long start = Math.max(entry.firstOffset(), Math.max(compactedEnd, state.logStartOffset()));
-        return (entry.lastOffset() - start + 1.0) / (entry.lastOffset() - entry.firstOffset() + 1.0);
+        long start = Math.max(compactedEnd, state.logStartOffset());
+        if (start <= entry.firstOffset()) {
+            return 1;
+        }
+        SegmentIndex index = segment.index();
+        long keptFrom = index.batch(index.ceiling(entry, start)).baseOffset();
+        return (entry.lastOffset() - keptFrom + 1.0) / (entry.lastOffset() - entry.firstOffset() + 1.0);
     }
 
     /** Returns the estimated file size after a merge. */
