@@ -162,6 +162,11 @@ public final class FetchHandler implements ApiHandler {
             ctx.reply(failed(Errors.INVALID_REQUEST, FetchSession.NO_SESSION));
             return;
         }
+        if (ctx.connection().closed()) {
+            // A gateway still forwards its client's queued fetches. Nothing would release their session.
+            ctx.reply(failed(Errors.NONE, FetchSession.NO_SESSION));
+            return;
+        }
         Optional<Client> known = ctx.connection().get(Client.class);
         Client client = known.orElseGet(() -> newClient(ctx.connection(), Caller.of(ctx)));
         client.fetches.add(ctx);

@@ -93,6 +93,36 @@ class FetchHandlerTest {
         assertThat(handler.waiting()).isEqualTo(1);
     }
 
+    @Test
+    void fetchThatArrivesAfterItsConnectionHasClosedHoldsNothing() {
+        fetch(NAMES, 0, 0);
+        connection.markClosed();
+
+        assertThat(fetch(NAMES, 0, 0).sessionId()).isEqualTo(FetchSession.NO_SESSION);
+        assertThat(handler.sessions()).isZero();
+    }
+
+    @Test
+    void fetchThatArrivesWhileItsConnectionIsClosingHoldsNothing() {
+        ConnectionState client = new ConnectionState(
+                2, "GATEWAY", connection.remoteAddress(), Principal.ANONYMOUS, new EmbeddedChannel().eventLoop());
+        FetchRequestData waits =
+                new FetchRequestData().setSessionEpoch(0).setMinBytes(1).setMaxWaitMs(1000);
+        Reply sendsNextFetch = new Reply() {
+            @Override
+            public void reply(RequestContext request, ApiMessage response) {
+                handler.handle(new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", waits, new Reply()));
+            }
+        };
+        handler.handle(new RequestContext(client, ApiKeys.FETCH.id, NAMES, "test", waits, sendsNextFetch));
+        assertThat(handler.sessions()).isOne();
+
+        client.markClosed();
+
+        assertThat(handler.waiting()).isZero();
+        assertThat(handler.sessions()).isZero();
+    }
+
     private FetchResponseData fetch(short version, int session, int epoch) {
         FetchRequestData.FetchTopic topic = new FetchRequestData.FetchTopic()
                 .setPartitions(List.of(new FetchRequestData.FetchPartition().setPartition(3)));
