@@ -63,8 +63,8 @@ public record TopicClient(Cluster cluster) {
             }
             return cluster.image().topic(name).isEmpty()
                     && cluster.machines.stream()
-                            .noneMatch(machine -> machine.isServing()
-                                    && machine.image().topic(name).isPresent());
+                            .flatMap(machine -> machine.imageInUse().stream())
+                            .noneMatch(image -> image.topic(name).isPresent());
         });
     }
 
