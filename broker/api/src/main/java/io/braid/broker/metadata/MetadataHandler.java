@@ -4,11 +4,13 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.access.DescribableTopics;
 import io.braid.broker.handler.ChargingHandler;
+import io.braid.broker.handler.ClientSoftware;
 import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.topic.TopicAutoCreator;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPlacementTag;
+import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -83,9 +85,25 @@ public record MetadataHandler(
         return partitions > SMALL_PARTITIONS ? background : INLINE;
     }
 
+    /**
+     * Omits the topics that have no name for the Java client. Its consumer asks for the ids that a regular expression has
+     * matched, throws an exception on a null name, and never updates its metadata again. Its admin client reports an omitted
+     * id in the same way as one with an error.
+     */
+    @Override
+    public CompletableFuture<MetadataResponseData> respondTo(RequestContext context, MetadataRequestData request) {
+        boolean namedOnly = ClientSoftware.of(context.connection()).name().equals("apache-kafka-java");
+        return respond(Caller.of(context), context.apiVersion(), request, ResponseMemory.of(context), namedOnly);
+    }
+
     @Override
     public CompletableFuture<MetadataResponseData> respond(
             Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
+        return respond(caller, version, request, memory, false);
+    }
+
+    private CompletableFuture<MetadataResponseData> respond(
+            Caller caller, short version, MetadataRequestData request, ResponseMemory memory, boolean namedOnly) {
         if (wantsAll(version, request)) {
             return CompletableFuture.completedFuture(allTopics(caller, version, request, memory));
         }
@@ -93,7 +111,7 @@ public record MetadataHandler(
             return CompletableFuture.completedFuture(failure(version, request, Errors.INVALID_REQUEST));
         }
         if (request.topics().stream().anyMatch(topic -> !topic.topicId().equals(Uuid.ZERO_UUID))) {
-            return CompletableFuture.completedFuture(topicsById(caller, version, request, memory));
+            return CompletableFuture.completedFuture(topicsById(caller, version, request, memory, namedOnly));
         }
         Set<String> names = new LinkedHashSet<>();
         request.topics().forEach(topic -> names.add(topic.name()));
@@ -193,7 +211,7 @@ public record MetadataHandler(
     }
 
     private MetadataResponseData topicsById(
-            Caller caller, short version, MetadataRequestData request, ResponseMemory memory) {
+            Caller caller, short version, MetadataRequestData request, ResponseMemory memory, boolean namedOnly) {
         ListenerView view = views.of(caller.listener());
         MetadataResponseData response = frame(caller, version, request, view);
         Set<Uuid> ids = new LinkedHashSet<>();
@@ -203,14 +221,12 @@ public record MetadataHandler(
         MetadataTopics topics = new MetadataTopics(view, version, KeyPlacementTag.isRequested(request));
         for (Uuid id : ids) {
             Optional<TopicImage> topic = view.image().topic(id);
-            if (topic.isEmpty()) {
-                response.topics().add(noTopic(Errors.UNKNOWN_TOPIC_ID, null).setTopicId(id));
-            } else if (!mayDescribe(caller, topic.get().name())) {
-                response.topics()
-                        .add(noTopic(Errors.TOPIC_AUTHORIZATION_FAILED, null).setTopicId(id));
-            } else {
+            if (topic.isPresent() && mayDescribe(caller, topic.get().name())) {
                 response.topics()
                         .add(describe(caller, wantsOperations(version, request), topics, topic.get(), maxPartitions));
+            } else if (!namedOnly) {
+                Errors error = topic.isEmpty() ? Errors.UNKNOWN_TOPIC_ID : Errors.TOPIC_AUTHORIZATION_FAILED;
+                response.topics().add(noTopic(error, null).setTopicId(id));
             }
         }
         return response;

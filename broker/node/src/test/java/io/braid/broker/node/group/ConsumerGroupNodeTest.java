@@ -1,6 +1,7 @@
 package io.braid.broker.node.group;
 
 import static io.braid.broker.node.Waits.await;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,9 +24,13 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.SubscriptionPattern;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests groups that use the consumer protocol, with kafka-clients. */
 class ConsumerGroupNodeTest {
@@ -99,6 +104,44 @@ class ConsumerGroupNodeTest {
                             .get(new TopicPartition("log-a", 0))
                             .metadata());
             a.close();
+        }
+    }
+
+    /** The consumer asks for the deleted topic's id before a heartbeat revokes it. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void regexSubscriptionFindsNewTopicsAfterADeletion(int listener) throws Exception {
+        String[] settings = {
+            "listeners", "PLAINTEXT://127.0.0.1:0,GATEWAY://127.0.0.1:0",
+            "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,GATEWAY:PLAINTEXT",
+            "listener.name.gateway.gateway", "true",
+            "group.consumer.heartbeat.interval.ms", "2000",
+            "offsets.topic.num.partitions", "2"
+        };
+        try (TestNode node = TestNode.start(data, settings);
+                Admin admin = node.admin();
+                var consumer = node.consumer(
+                        "bootstrap.servers", node.bootstrap(listener), "group.id", "g", "group.protocol", "consumer")) {
+            var created = admin.createTopics(
+                    List.of(new NewTopic("chat-kept", 1, (short) 1), new NewTopic("chat-old", 1, (short) 1)));
+            created.all().get(60, TimeUnit.SECONDS);
+            consumer.subscribe(new SubscriptionPattern("chat-.*"));
+            live.add(consumer);
+            pollUntil("both topics are assigned", () -> consumer.assignment().size() == 2);
+            consumer.assignment().forEach(consumer::position);
+
+            admin.deleteTopics(List.of("chat-old")).all().get(60, TimeUnit.SECONDS);
+            pollUntil("the topic is revoked", () -> consumer.assignment().size() == 1);
+            admin.createTopics(List.of(new NewTopic("chat-new", 1, (short) 1)))
+                    .all()
+                    .get(60, TimeUnit.SECONDS);
+
+            pollUntil("the new topic is assigned", () -> consumer.assignment()
+                    .contains(new TopicPartition("chat-new", 0)));
+            var deleted = TopicCollection.ofTopicIds(
+                    List.of(created.topicId("chat-old").get()));
+            assertThatThrownBy(() -> admin.describeTopics(deleted).allTopicIds().get())
+                    .hasCauseInstanceOf(UnknownTopicIdException.class);
         }
     }
 
