@@ -10,6 +10,7 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.EntryView;
 import io.braid.log.read.LogOrderReader;
+import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
@@ -33,7 +34,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -478,6 +481,53 @@ class ArchiveTest {
         int row = follower.log().partitions().find(table.idMsb(), table.idLsb(), 0);
         assertThat(follower.log().transactions().aborted(row).size()).isZero();
         assertThat(transactionalBatches(from)).isZero();
+    }
+
+    /** A view skips the batches that a move has copied, but must download them to see their offsets. */
+    @ParameterizedTest
+    @ValueSource(longs = {ArchivedShard.TIERED, ArchivedShard.COMPACTED})
+    void readThatMayNotWaitPassesMoreSkippedBatchesThanTheCacheHolds(long topic) throws IOException {
+        for (int i = 0; i < 150; i++) {
+            records.write(new PartitionKey(topic, 1, 0), "key-" + i, RECORD_BYTES);
+        }
+        for (int step = 0; step < 4; step++) {
+            shard.settle();
+            shard.leader.compact();
+        }
+        shard.settle();
+        LogOrderReader.Topics lastBatches = new LogOrderReader.Topics() {
+            @Override
+            public boolean contains(long idMsb, long idLsb) {
+                return true;
+            }
+
+            @Override
+            public long firstOffset(long idMsb, long idLsb, int partition) {
+                return 148;
+            }
+        };
+        EntryView view = follower.log().entries();
+        long end = view.offsets().of(view.nextLsn());
+        Set<Long> found = new TreeSet<>();
+        long offset = 0;
+        int downloads = 0;
+
+        while (offset < end) {
+            try {
+                offset = view.read(new LogOrderReader(), offset, end, 16 << 20, lastBatches, batch -> {
+                    found.add(BatchHeader.baseOffset(batch.bytes(), batch.at()));
+                    return true;
+                });
+            } catch (NotCachedException e) {
+                assertThat(++downloads)
+                        .as("the downloads before offset %d", offset)
+                        .isLessThan(200);
+                e.loaded().join();
+            }
+        }
+
+        assertThat(downloads).isPositive();
+        assertThat(found).containsExactly(148L, 149L);
     }
 
     /** Reads the follower's log as views and scans do. */

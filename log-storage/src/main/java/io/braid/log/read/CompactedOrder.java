@@ -1,6 +1,7 @@
 package io.braid.log.read;
 
 import io.braid.log.index.CompactedSegments.Run;
+import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.ObjectReader;
 import io.braid.log.remote.Urgency;
 import io.braid.log.segment.CompactedSet;
@@ -56,7 +57,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
         }
     }
 
-    /** Returns the LSN of the compacted batch at which the sink or the byte limit stopped the read, or {@code otherwise}. */
+    /** Returns the LSN of the compacted batch at which the read has stopped, or {@code otherwise}. */
     long stoppedLsn(long otherwise) {
         return stoppedLsn < 0 ? otherwise : stoppedLsn;
     }
@@ -107,7 +108,14 @@ final class CompactedOrder implements LogOrderReader.Sink {
         if (archived != null && archived.isAbsent(window.position(i), window.endPosition(i))) {
             archived.prefetch(pass.blocks(window, i, archived.maxScanBlocks() / (cursors.size() + 1)), Urgency.SOON);
         }
-        read(cursor.member.segment(), window, i);
+        try {
+            read(cursor.member.segment(), window, i);
+        } catch (NotCachedException e) {
+            if (visitedLsn < 0 || cursor.lsn == visitedLsn) {
+                throw e;
+            }
+            return false; // See OrderedPass.endBefore.
+        }
         pass.onRead(window.size(i));
         PartitionKey key = new PartitionKey(window.topicIdMsb(i), window.topicIdLsb(i), window.partition(i));
         return currentRun(key, BatchHeader.baseOffset(buffer, 0)) != cursor.member.run()

@@ -91,8 +91,8 @@ public final class LogOrderReader {
      * @param endOffset the exclusive end: the committed end offset, or the offset of an earlier entry
      * @param maxBytes the approximate number of bytes to scan, which bounds the duration of a call however few
      *     batches are selected
-     * @return the offset to continue from: {@code endOffset}, or a lower offset if the sink or {@code maxBytes}
-     *     stopped the read
+     * @return the offset to continue from: {@code endOffset}, or a lower offset if the sink, {@code maxBytes}
+     *     or a download stopped the read
      * @throws SegmentDeletedException if the log has changed; take a new view and, if the sink received nothing, retry
      *     with the same offsets
      * @throws CorruptBatchException if the data is corrupt on disk

@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.ObjectFormat;
 import io.braid.log.remote.ObjectReader;
 import io.braid.protocol.records.BatchHeader;
@@ -16,6 +17,7 @@ final class OrderedPass {
     private final LogOrderReader.Sink sink;
     private long bytesLeft;
     private boolean rejected;
+    private boolean advanced;
     private final OrderedBatch batch = new OrderedBatch();
 
     OrderedPass(
@@ -81,6 +83,17 @@ final class OrderedPass {
         return blocks;
     }
 
+    /**
+     * Ends the pass before a batch that is being downloaded, or rethrows if the pass has not read a batch yet. The exception
+     * would make the caller repeat the skipped batches, and never get past them if they do not fit into the cache together.
+     */
+    void endBefore(NotCachedException download) throws NotCachedException {
+        if (!advanced) {
+            throw download;
+        }
+        bytesLeft = 0;
+    }
+
     /** Charges scanned bytes against the limit. */
     void onRead(long bytes) {
         bytesLeft -= bytes;
@@ -94,6 +107,7 @@ final class OrderedPass {
             throws IOException {
         long offset = offsets.of(lsn);
         long records = BatchHeader.lastOffsetDelta(bytes, at) + 1L;
+        advanced |= offset + records > fromOffset;
         if (!offsets.hasRoom(lsn, records)) {
             topics.onOmitted(idMsb, idLsb, partition, BatchHeader.lastOffset(bytes, at));
         } else if (offset + records > fromOffset

@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.ObjectReader;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.Segment;
@@ -117,7 +118,12 @@ final class SortedOrder {
             if (pass.skipsDownload(archived, window, next)) {
                 return true;
             }
-            readArchived(pass, at);
+            try {
+                readArchived(pass, at);
+            } catch (NotCachedException e) {
+                pass.endBefore(e);
+                return false;
+            }
         }
         if (!window.matches(next, copies, at)) {
             throw segment.file()
