@@ -501,6 +501,34 @@ class RewritingTest {
         log.open();
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 3, 0", "true, 2, 1"})
+    void recoveryWithoutCheckpointsMarksTheEpochsBeforeADeletedSegment(boolean deletes, int epochs, int inexact)
+            throws IOException {
+        for (int epoch = 1; epoch <= 3; epoch++) {
+            log.append(epoch, epoch, 1, 150_000);
+            log.log.rollActive();
+        }
+        if (deletes) {
+            EntryBatch entries = new EntryBatch();
+            entries.addLogStart(LogFixture.TOPIC, 1, 2, 3, 1);
+            log.append(entries);
+        }
+        log.reopen();
+        settle();
+        assertThat(log.log.epochs().inexact()).isZero();
+
+        log.close();
+        deleteCheckpoints(log.path.resolve("shards/0"));
+        log.open();
+        assertThat(log.log.epochs().size()).isEqualTo(epochs);
+        assertThat(log.log.epochs().inexact()).isEqualTo(inexact);
+
+        log.append(1, 4, 1, 100);
+        log.reopen();
+        assertThat(log.log.epochs().inexact()).as("from the new checkpoint").isEqualTo(inexact);
+    }
+
     @Test
     void logStartOffsetsDoNotAccumulateInTheOldestSegment() throws IOException {
         int expired = 2000;

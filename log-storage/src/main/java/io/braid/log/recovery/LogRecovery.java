@@ -179,6 +179,7 @@ public final class LogRecovery {
         }
         if (replaysAll) {
             SortedReplay.replayCompacted(segments.compacted(), tables, true, logTag, this::spillIfIndexed);
+            tables.epochs.markInexact(segments.startLsn(nextLsn), nextLsn);
         }
         forgetCompactedAborts();
         archived.finish(tables);

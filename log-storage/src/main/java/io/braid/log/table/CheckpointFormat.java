@@ -21,7 +21,7 @@ import java.util.Set;
  *                                     partitions, 7 whether a log start has ever moved, 8 whether the runs may list
  *                                     aborted transactions; with an archive, 9 to 11 the LSN, epoch and id of the last
  *                                     catalog entry
- * 2 epochs                16        Leader epoch (4), 0 (4) and its first LSN (8), ascending
+ * 2 epochs                16        Leader epoch (4), 1 if it is inexact or else 0 (4), and its first LSN (8), ascending
  * 3 partitions            56        Unordered
  * 4 producers             40        In the order of their partitions, then by producer id
  * 5 open transactions     24        By partition, then by first offset
@@ -151,7 +151,10 @@ final class CheckpointFormat {
     static void writeEpochs(RowFileWriter writer, Checkpoint.Snapshot snapshot) throws IOException {
         EpochTable epochs = snapshot.epochs();
         for (int i = 0; i < epochs.size(); i++) {
-            writer.row().putInt(epochs.epoch(i)).putInt(0).putLong(epochs.startLsn(i));
+            writer.row()
+                    .putInt(epochs.epoch(i))
+                    .putInt(i < epochs.inexact() ? 1 : 0)
+                    .putLong(epochs.startLsn(i));
         }
     }
 

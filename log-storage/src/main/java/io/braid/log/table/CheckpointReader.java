@@ -125,12 +125,15 @@ final class CheckpointReader {
         Section section = file.requiredSection(CheckpointFormat.EPOCHS, CheckpointFormat.EPOCH_BYTES);
         file.forEachRow(section, row -> {
             int epoch = row.getInt();
-            row.getInt(); // reserved
+            boolean inexact = row.getInt() != 0;
             long startLsn = row.getLong();
             if (epoch <= epochs.latestEpoch() || startLsn < 0 || startLsn < epochs.latestStartLsn()) {
                 throw file.corrupt("has leader epochs out of order");
             }
             epochs.start(epoch, startLsn);
+            if (inexact) {
+                epochs.markInexact(startLsn, startLsn);
+            }
         });
     }
 

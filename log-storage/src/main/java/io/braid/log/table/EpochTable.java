@@ -10,6 +10,7 @@ public final class EpochTable {
     private int[] epochs = new int[4];
     private long[] startLsns = new long[4];
     private int size;
+    private int inexact;
 
     /**
      * Records that {@code epoch} starts at {@code startLsn}. Repeating the latest epoch has no effect.
@@ -80,6 +81,22 @@ public final class EpochTable {
         while (size > 0 && startLsns[size - 1] >= lsn) {
             size--;
         }
+        inexact = Math.min(inexact, size);
+    }
+
+    /** Marks the epochs that end at or below an LSN as {@linkplain #inexact inexact}. */
+    public void markInexact(long throughLsn, long nextLsn) {
+        while (inexact < size && endLsn(epochs[inexact], nextLsn) <= throughLsn) {
+            inexact++;
+        }
+    }
+
+    /**
+     * Returns the number of leading epochs whose ranges may include deleted entries of later epochs. A recovery without a
+     * checkpoint cannot find the epochs of such entries.
+     */
+    public int inexact() {
+        return inexact;
     }
 
     public int size() {
@@ -100,6 +117,7 @@ public final class EpochTable {
         copy.epochs = Arrays.copyOf(epochs, Math.max(4, size));
         copy.startLsns = Arrays.copyOf(startLsns, Math.max(4, size));
         copy.size = size;
+        copy.inexact = inexact;
         return copy;
     }
 }

@@ -27,7 +27,7 @@ public record LogHistory(int shardId, long endLsn, long lostLsn, List<Epoch> epo
                 shardId,
                 log.nextLsn(),
                 log.lostEntries(),
-                IntStream.range(0, table.size())
+                IntStream.range(table.inexact(), table.size())
                         .mapToObj(i -> new Epoch(table.epoch(i), table.startLsn(i)))
                         .toList());
     }
@@ -66,7 +66,7 @@ public record LogHistory(int shardId, long endLsn, long lostLsn, List<Epoch> epo
         return existedIn(epoch) && endLsn >= lsn && epochAt(lsn - 1) <= epoch;
     }
 
-    /** Returns -1 for an expired entry whose epoch the log has forgotten in a rebuild. */
+    /** Returns -1 for an entry whose epoch the log may have forgotten in a rebuild. */
     private int epochAt(long lsn) {
         return epochs.stream()
                 .filter(one -> one.startLsn() <= lsn)
