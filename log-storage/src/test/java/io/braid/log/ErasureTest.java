@@ -218,6 +218,26 @@ class ErasureTest {
     }
 
     @Test
+    void erasureAwaitsTheDeletionOfATopicOnlyIfTheLogHasItsRecords() throws IOException {
+        start(2, false);
+        PartitionKey rejected = new PartitionKey(ArchivedShard.LOCAL, 2, 0);
+        PartitionKey written = new PartitionKey(ArchivedShard.LOCAL, 3, 1);
+        // The follower has rejected an append while it was the leader.
+        shard.replicas.get(1).log().partitions().findOrAdd(rejected.idMsb(), rejected.idLsb(), 0);
+        shard.leader.log().partitions().findOrAdd(written.idMsb(), written.idLsb(), 0);
+        records.write(written, "k", 1);
+        shard.commit();
+
+        erasures.eraseTopic(rejected);
+        erasures.eraseTopic(written);
+        erasures.rounds(5);
+        assertThat(status().replica().obstacle()).contains("has not applied the deletions");
+
+        records.deleteTopic(written);
+        erasures.finish();
+    }
+
+    @Test
     void replicaNamesEachObstacle() throws IOException {
         start(1, false);
         PartitionKey customer = new PartitionKey(ArchivedShard.LOCAL, 2, 0);

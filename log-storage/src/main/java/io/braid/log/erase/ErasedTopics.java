@@ -53,6 +53,10 @@ final class ErasedTopics {
                 }
             }
             awaited.removeIf(topic -> !remaining.contains(topic) || policy.hasTopic(topic));
+            for (var topics = awaited.iterator(); topics.hasNext() && !wasWritten(table, topics.next()); ) {
+                topics.remove();
+                budget.spend(TOPIC_BYTES);
+            }
             if (!awaited.isEmpty() || from == null) {
                 return awaited.isEmpty();
             }
@@ -60,6 +64,20 @@ final class ErasedTopics {
                     .orElse(null);
             budget.spend(from == null ? 0 : (long) TOPICS_PER_SLICE * TOPIC_BYTES);
         }
+    }
+
+    /**
+     * A rejected, failed or truncated append leaves an empty partition in one replica's table. A leader without that
+     * partition never appends the topic's deletion.
+     */
+    private static boolean wasWritten(TableReader table, Uuid topic) throws IOException {
+        boolean[] written = {false};
+        table.forEachIn(
+                topic.getMostSignificantBits(), topic.getLeastSignificantBits(), 0, Integer.MAX_VALUE, state -> {
+                    written[0] = state.nextOffset() > 0 || state.sizeBytes() > 0;
+                    return !written[0];
+                });
+        return written[0];
     }
 
     private static Consumer<Uuid> collecting(Set<Uuid> missing, ErasurePolicy policy) {
