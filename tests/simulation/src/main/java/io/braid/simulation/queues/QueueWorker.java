@@ -7,8 +7,10 @@ import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -27,6 +29,9 @@ final class QueueWorker extends Actor {
 
     /** Whether the current Kafka consumer has renewed a lock. */
     private boolean renewed;
+
+    /** Whether its last poll has returned a record twice, after the first lock had expired. */
+    private boolean repeated;
 
     QueueWorker(Cluster cluster, QueueGroup group, boolean braid) {
         super(cluster);
@@ -123,9 +128,10 @@ final class QueueWorker extends Actor {
                 consume(settings);
             } catch (IllegalStateException e) {
                 // After a renewal, Kafka's consumer can demand the acknowledgment of a record that the last poll did
-                // not return.
+                // not return. It also cannot acknowledge the second copy of a record.
                 world.check(
-                        renewed && String.valueOf(e.getMessage()).startsWith("All records must be acknowledged"),
+                        (renewed || repeated)
+                                && String.valueOf(e.getMessage()).startsWith("All records must be acknowledged"),
                         "nothing throws",
                         e::toString);
                 world.tally.count("share consumers replaced");
@@ -136,6 +142,7 @@ final class QueueWorker extends Actor {
     private void consume(Map<String, Object> settings) throws InterruptedException {
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             renewed = false;
+            repeated = false;
             consumer.subscribe(group.subscription);
             while (!closing) {
                 try {
@@ -150,7 +157,13 @@ final class QueueWorker extends Actor {
     }
 
     private void poll(KafkaShareConsumer<String, String> consumer) throws InterruptedException {
-        for (var record : consumer.poll(Duration.ofSeconds(1))) {
+        var records = consumer.poll(Duration.ofSeconds(1));
+        Map<List<Object>, Optional<Short>> deliveryCounts = new HashMap<>();
+        repeated = false;
+        for (var record : records) {
+            var earlier = deliveryCounts.put(
+                    List.of(record.topic(), record.partition(), record.offset()), record.deliveryCount());
+            repeated |= earlier != null && !earlier.equals(record.deliveryCount());
             if (!defaults) {
                 AcknowledgeType type = work();
                 renewed |= type == AcknowledgeType.RENEW;
