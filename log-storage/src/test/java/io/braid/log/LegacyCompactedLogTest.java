@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogFormats;
 import io.braid.log.config.RewriteConfig;
+import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.OmittedBatches;
 import io.braid.log.read.PartitionView;
 import java.io.IOException;
@@ -108,6 +109,12 @@ class LegacyCompactedLogTest {
         try (LogFixture log =
                 new LogFixture(path, LogFixture.SMALL.withCheckpointMinBytes(1).withRewrite(AT_ONCE))) {
             log.nowMs = 1L << 40; // long after the last segment was sealed
+            // The rewritten segments have no dead batch, so delete one of partition 7.
+            EntryBatch deletion = new EntryBatch();
+            deletion.addLogStart(7, 1, 7, 0, 48);
+            log.append(deletion);
+            expected.replaceAll(
+                    line -> line.startsWith("7 7 47 ") ? contents(log).get(7) : line);
             log.log.onCommitted(log.log.nextLsn());
             log.log.rewriteBelow(log.log.nextLsn());
             for (int i = 0; i < 40; i++) {
