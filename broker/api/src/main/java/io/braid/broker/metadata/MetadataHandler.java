@@ -143,8 +143,10 @@ public record MetadataHandler(
                         .allMatch(t -> t.name() != null && t.topicId().equals(Uuid.ZERO_UUID));
     }
 
+    /** The Java client sends an empty name with each id. */
     private static Optional<TopicImage> find(ClusterImage image, MetadataRequestTopic topic) {
-        return topic.name() != null ? image.topic(topic.name()) : image.topic(topic.topicId());
+        boolean byName = topic.name() != null && topic.topicId().equals(Uuid.ZERO_UUID);
+        return byName ? image.topic(topic.name()) : image.topic(topic.topicId());
     }
 
     private MetadataResponseData allTopics(

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
+import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Test;
 
@@ -385,7 +387,7 @@ class MetadataHandlerTest {
 
     @Test
     void servesLargeRequestsInBackground() {
-        cluster.create("large", 30_000);
+        Uuid large = cluster.create("large", 30_000).id();
         cluster.create("small", 3);
         List<Runnable> background = new ArrayList<>();
         ListenerViews views = new ListenerViews(Fixture.NODE, cluster, ShardReadiness.ALWAYS, GatewayView.NONE);
@@ -398,9 +400,14 @@ class MetadataHandlerTest {
         handler.handle(Fixture.context(ApiKeys.METADATA, (short) 13, named("large"), replies));
         handler.handle(
                 Fixture.context(ApiKeys.METADATA, (short) 13, new MetadataRequestData().setTopics(null), replies));
+        handler.handle(Fixture.context(ApiKeys.METADATA, (short) 13, byId(large), replies));
+        MetadataRequestData fromJava = MetadataRequest.Builder.forTopicIds(Set.of(large))
+                .build((short) 13)
+                .data();
+        handler.handle(Fixture.context(ApiKeys.METADATA, (short) 13, fromJava, replies));
         assertThat(replies.responses).hasSize(1);
         background.forEach(Runnable::run);
-        assertThat(replies.responses).hasSize(3);
+        assertThat(replies.responses).hasSize(5);
     }
 
     // ---- helpers
