@@ -62,7 +62,8 @@ final class PartitionHistory {
     RecordWalk records() throws IOException {
         if (records == null) {
             findEnd();
-            start = Math.max(logStart, findStart());
+            // A backward position never rises, because the records between it and the log start were already returned.
+            start = request.backward() ? findStart() : Math.max(logStart, findStart());
             records = request.backward()
                     ? walk(true, logStart, Math.min(start, end))
                     : walk(false, start, Math.max(start, end));

@@ -362,6 +362,33 @@ class ReadKeysTest {
     }
 
     @Test
+    void backwardPositionStaysBelowReturnedRecordsThatAreDeleted() throws Exception {
+        String topic = create("passed", 1);
+        for (int i = 0; i < 10; i++) {
+            send(producer, topic, 0, System.currentTimeMillis(), "key", i);
+        }
+        producer.flush();
+        KeyQuery backward = KeyQuery.history(topic, KEY, 4).backward(true);
+        KeyPage first = read(direct, backward).page();
+        assertThat(values(first.records())).containsExactly(9, 8, 7, 6);
+
+        cluster.admin()
+                .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(8)))
+                .all()
+                .get();
+
+        KeyPage last = read(direct, backward.from(first.next())).page();
+        assertThat(last.records()).isEmpty();
+        assertThat(last.more()).isFalse();
+        assertThat(last.next().offsets()).isEqualTo(Map.of(0, 6L));
+        // A reader that turns around learns that 6 and 7 are gone.
+        KeyPage forward =
+                read(direct, backward.backward(false).from(last.next())).page();
+        assertThat(values(forward.records())).containsExactly(8, 9);
+        assertThat(forward.overtaken()).isTrue();
+    }
+
+    @Test
     void positionSurvivesAddedPartitionsMovesAndAFailover() throws Exception {
         for (int partitions : new int[] {2, 40}) {
             String topic = create("changing" + partitions, partitions);
