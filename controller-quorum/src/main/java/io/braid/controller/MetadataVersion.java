@@ -185,8 +185,11 @@ public final class MetadataVersion {
     /** From this level on, the metadata stores erasures. */
     public static final short ERASURES = 16;
 
+    /** From this level on, shards record their forced elections, and an operator can choose the replica. */
+    public static final short FORCED_ELECTIONS = 17;
+
     /** The latest level that this release supports. */
-    public static final short LATEST = STAGED_RESTORES;
+    public static final short LATEST = FORCED_ELECTIONS;
 
     private MetadataVersion() {}
 
