@@ -13,7 +13,7 @@ final class Decisions {
 
     static Decision decide(Command command, ClusterImage image, long index) {
         Decision alone = UncleanElections.follow(command, decideAlone(command, image, index), image);
-        Decision covered = ViewShards.follow(alone, image);
+        Decision covered = ViewShards.follow(ElectionHistory.follow(command, alone, image), image);
         return stampAdditions(QueueStateShards.follow(ViewReplicas.follow(covered, image), image), image);
     }
 

@@ -143,6 +143,27 @@ final class Elections {
         return new Decision(records, CommandResult.of(items));
     }
 
+    static Decision force(Command.ElectReplica command, ClusterImage image) {
+        int id = command.shardId();
+        int leader = command.brokerId();
+        ShardImage shard = image.shard(id).orElse(null);
+        if (shard == null) {
+            return Decision.rejected(Errors.UNKNOWN_TOPIC_OR_PARTITION, "shard " + id + " does not exist");
+        }
+        if (shard.version() != command.version()) {
+            return Decision.rejected(
+                    Errors.INVALID_UPDATE_VERSION, "shard " + id + " has changed meanwhile; check its replicas again");
+        }
+        if (!shard.replicas().contains(leader) || !of(image).isRunning(leader)) {
+            return Decision.rejected(
+                    Errors.INELIGIBLE_REPLICA,
+                    "broker " + leader + " is not a running replica of shard " + id + ", whose replicas are "
+                            + shard.replicas());
+        }
+        List<Integer> isr = shard.isr().contains(leader) ? shard.isr() : List.of(leader);
+        return Decision.done(List.of(new ShardChanged(shard.with(isr, leader, shard.leaderEpoch() + 1))));
+    }
+
     private Item elect(Command.Election election, ShardImage shard, List<MetadataRecord> records) {
         return election == Command.Election.PREFERRED
                 ? electPreferred(shard, records)

@@ -59,7 +59,7 @@ public final class UncleanElections {
     }
 
     /** A comparison of all logs has its own report. A replica that completes a move joins the ISR and leads in one step. */
-    private static boolean isUnclean(Command command, ShardImage after, ClusterImage image) {
+    static boolean isUnclean(Command command, ShardImage after, ClusterImage image) {
         int leader = after.leader();
         return leader != ShardImage.NO_LEADER
                 && image.shard(after.id())

@@ -448,6 +448,7 @@ class CodecTest {
                         "1700" + "010169" + "0000000000000002" + "00"),
                 Arguments.of(
                         new Command.RecoverShard(2, 3, 1, List.of(300L, 4L)), "1900" + "020301" + "02ac0204" + "00"),
+                Arguments.of(new Command.ElectReplica(2, 3, 1), "2300" + "020301" + "00"),
                 Arguments.of(new Command.CordonBroker(300, true), "1100ac020100"),
                 Arguments.of(new Command.DemoteBroker(300, 7, true), "1e00ac02070100"),
                 Arguments.of(

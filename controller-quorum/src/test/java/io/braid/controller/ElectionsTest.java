@@ -102,6 +102,61 @@ class ElectionsTest {
         assertThat(brokers.shard(0).leaderEpoch()).isEqualTo(epoch + 1);
     }
 
+    @Test
+    void operatorElectsAnyRunningReplicaAtTheVersionThatWasShown() {
+        brokers.inSync(0, 1);
+        int shown = brokers.shard(0).version();
+        brokers.fence(1);
+        assertThat(controller.apply(new Command.ElectReplica(0, shown, 3)).error())
+                .isEqualTo(Errors.INVALID_UPDATE_VERSION);
+        assertThat(force(1)).as("fenced").isEqualTo(Errors.INELIGIBLE_REPLICA);
+        assertThat(force(4)).isEqualTo(Errors.INELIGIBLE_REPLICA);
+        assertThat(force(3)).isEqualTo(Errors.NONE);
+        assertThat(brokers.shard(0).leader()).isEqualTo(3);
+        assertThat(brokers.shard(0).isr()).containsExactly(3);
+    }
+
+    @Test
+    void onlyForcedAndUncleanElectionsAllowReplicasToDiscardCommittedEntries() {
+        brokers.fence(1);
+        brokers.inSync(0, 2);
+        brokers.unfence(2, brokers.register(2, "another boot"));
+        brokers.join(1);
+        assertThat(controller.apply(recovery(3)).error()).isEqualTo(Errors.NONE);
+        assertThat(forcedEpoch()).isEqualTo(-1);
+
+        assertThat(force(3)).as("confirms the current leader").isEqualTo(Errors.NONE);
+        assertThat(forcedEpoch()).isEqualTo(brokers.shard(0).leaderEpoch());
+        brokers.fence(3);
+        assertThat(forcedEpoch()).isLessThan(brokers.shard(0).leaderEpoch());
+        elect(Election.UNCLEAN);
+        assertThat(forcedEpoch()).isEqualTo(brokers.shard(0).leaderEpoch());
+    }
+
+    @Test
+    void emptyIsrRemembersTheDirectoriesOfItsLastMember() {
+        Uuid other = new Uuid(1, 78);
+        brokers.inSync(0, 1);
+        brokers.unfence(1, brokers.register(1, "another boot"));
+        assertThat(ElectionHistory.awaitsOtherDirectory(controller.image(), brokers.shard(0), new Uuid(1, 77)))
+                .isFalse();
+        assertThat(ElectionHistory.awaitsOtherDirectory(controller.image(), brokers.shard(0), other))
+                .isTrue();
+        force(2);
+        assertThat(ElectionHistory.awaitsOtherDirectory(controller.image(), brokers.shard(0), other))
+                .isFalse();
+    }
+
+    private Errors force(int leader) {
+        return controller
+                .apply(new Command.ElectReplica(0, brokers.shard(0).version(), leader))
+                .error();
+    }
+
+    private int forcedEpoch() {
+        return ElectionHistory.forcedEpoch(controller.image(), brokers.shard(0));
+    }
+
     private Command recovery(int leader) {
         ShardImage shard = brokers.shard(0);
         return new Command.RecoverShard(

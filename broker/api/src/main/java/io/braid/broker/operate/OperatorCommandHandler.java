@@ -29,6 +29,7 @@ public record OperatorCommandHandler(MetadataSource metadata, PoolPolicy policy)
             Command.CordonBroker.class,
             Command.AlterPool.class,
             Command.ElectLeaders.class,
+            Command.ElectReplica.class,
             Command.UnregisterBroker.class);
 
     @Override
