@@ -546,6 +546,13 @@
                   <oldVersion><file><path>${project.basedir}/src/api/0.4.0.jar</path></file></oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>api-0.5.0</id>
+                <goals><goal>cmp</goal></goals>
+                <configuration>
+                  <oldVersion><file><path>${project.basedir}/src/api/0.5.0.jar</path></file></oldVersion>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -6,7 +6,7 @@
 # PREVIOUS selects another commit since 0.2.0, and MVN overrides the Maven command.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-previous=${PREVIOUS:-80776dd} # 0.4.0
+previous=${PREVIOUS:-74240d2} # 0.5.0
 die() { echo "regression: $*" >&2; exit 2; }
 
 commit=$(git -C "$root" rev-parse --verify --quiet "$previous^{commit}") ||

@@ -25,7 +25,7 @@ tar -xzf "$archive" -C "$work/opt"
 ln -s "$name" "$work/opt/braid"
 ln -s "$work/opt/braid/bin/braid" "$work/bin/braid"
 home=$work/opt/braid
-for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md THIRD-PARTY.txt .dockerignore \
+for part in bin/braid conf/node.properties systemd/braid.service docs/guides/install.md README.md CHANGELOG.md THIRD-PARTY.txt .dockerignore \
   deploy/prometheus/alerts.yml deploy/grafana/dashboards/cluster.json; do
   [ -f "$home/$part" ] || fail "$part is missing"
 done

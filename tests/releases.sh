@@ -11,10 +11,11 @@ first=83ae5b0 # 0.1.0
 second=81cadcc # 0.2.0
 third=f25ecf0 # 0.3.0
 fourth=80776dd # 0.4.0
+fifth=74240d2 # 0.5.0
 fail() { echo "FAIL releases: $*" >&2; exit 1; }
 
 # shellcheck disable=SC2086  # PREVIOUS is a list of commits
-[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second $third $fourth}
+[ $# -gt 0 ] || set -- ${PREVIOUS:-$first $second $third $fourth $fifth}
 if [ $# -gt 1 ]; then
   for previous in "$@"; do "$here/releases.sh" "$previous"; done
   exit

@@ -40,7 +40,7 @@ def problems(home, page):
 
 def main():
     home = pathlib.Path(sys.argv[1]).resolve()
-    pages = [home / "README.md", home / "SECURITY.md", *home.glob("docs/**/*.md"), *home.glob("docker-compose*.yml")]
+    pages = [home / "README.md", home / "CHANGELOG.md", home / "SECURITY.md", *home.glob("docs/**/*.md"), *home.glob("docker-compose*.yml")]
     sys.exit("\n".join(f"{page.relative_to(home)}: {problem}" for page in pages for problem in problems(home, page)) or 0)
 
 

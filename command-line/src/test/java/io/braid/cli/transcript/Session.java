@@ -29,7 +29,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * }</pre>
  *
  * <p>{@code $DIR} is a temporary directory. {@code $etag}, {@code $cursor} and {@code $receipt} come from the latest HTTP response
- * that had one. The output of {@code --help} and {@code /metrics} is reduced to names.
+ * that had one. Durable Streams requests go to the stream listener. The output of {@code --help} and {@code /metrics} is reduced to names.
  */
 final class Session {
     private static final Pattern OFFLINE = Pattern.compile("braid (version|secure|log|restore)\\b.*|.* --help");
@@ -124,7 +124,8 @@ final class Session {
             // The gauges of the busiest shards and partitions exist only after an interval with traffic.
             commands.run("", "consume", "letters", "--from-beginning", "--max=1", "--bootstrap=" + address("kafka"));
         }
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address("admin") + path))
+        String listener = path.startsWith("/v1/stream/") ? "stream" : "admin";
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + address(listener) + path))
                 .method(words.get(0), HttpRequest.BodyPublishers.ofString(body));
         if (path.matches("/(v1|subjects|schemas|config)\\b.*")) {
             request.header("Authorization", "Basic d2ViOnNlY3JldA=="); // web:secret, a user that the transcripts create

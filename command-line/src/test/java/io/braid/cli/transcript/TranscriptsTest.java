@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>To add a release, copy the latest file in {@code src/test/transcripts}, append {@linkplain Step steps} for the new features,
  * and run this test with {@code -Dbraid.record.VERSION=DIRECTORY}, which names the unpacked release. Never edit recorded output.
- * Describe a deliberate change in the upgrade guide, and add it to {@link #CHANGES}.
+ * Describe a deliberate change in the changelog, and add it to {@link #CHANGES}.
  */
 @Timeout(600)
 class TranscriptsTest {
