@@ -66,6 +66,8 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <!-- Only the libraries that command-line lacks: in a parallel build, two modules must not write the same file. -->
+              <includeGroupIds>org.apache.xmlgraphics,org.knowm.xchart,tools.profiler</includeGroupIds>
               <outputDirectory>${project.basedir}/../broker/target/dist/lib</outputDirectory>
             </configuration>
           </execution>

@@ -27,6 +27,7 @@ assert_same() { cmp "$work/in" "$work/back" || { echo "FAIL $1"; exit 1; }; echo
 BRAID_CDS=${BRAID_CDS:-now} "$braid" version
 [ "${BRAID_CDS:-}" = off ] || [ -n "$(find "$here/../broker/target/dist/cds" -name 'braid-*' -size +0)" ] ||
   { cat "$here/../broker/target/dist/cds/rehearsal.log"; echo "FAIL no class-data sharing archive"; exit 1; }
+"$here/install/class_paths.py" "$here/../broker/target/dist/lib"
 start
 boot=127.0.0.1:$port
 # Realistic input: this repository's git log, or its sources if there is no git. Empty lines are removed because kcat drops them.

@@ -22,7 +22,7 @@
 
   <build>
     <plugins>
-      <!-- Copies the jar and its libraries into the distribution of the checkout, where bin/braid runs them. -->
+      <!-- Copies the jar into the distribution of the checkout, where bin/braid runs it. command-line and perf copy its libraries. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -33,20 +33,6 @@
             </manifest>
           </archive>
         </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist-lib</id>
-            <phase>package</phase>
-            <goals><goal>copy-dependencies</goal></goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.basedir}/../../broker/target/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>

@@ -59,6 +59,8 @@
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <!-- Only the libraries that command-line lacks: in a parallel build, two modules must not write the same file. -->
+              <includeArtifactIds>asm-commons,asm-tree</includeArtifactIds>
               <outputDirectory>${project.basedir}/../../broker/target/dist/lib</outputDirectory>
             </configuration>
           </execution>

@@ -82,11 +82,14 @@ class MetadataVersion16Test {
     private void checkStreams(TestHttpClient streams) throws Exception {
         assertThat(append(streams, "3", "0", "b").status()).as("a duplicate").isEqualTo(204);
         assertThat(append(streams, "2", "0", "c").status()).as("a stale epoch").isEqualTo(403);
-        assertThat(append(streams, "3", "1", "a").status()).as("a stale Stream-Seq").isEqualTo(409);
+        assertThat(append(streams, "3", "1", "a").status())
+                .as("a stale Stream-Seq")
+                .isEqualTo(409);
         assertThat(append(streams, "3", "1", "c").status()).isEqualTo(200);
         Reply all = streams.get("/v1/stream/chat/open?offset=-1");
         assertThat(all.text()).isEqualTo("[\"hello\",\"again\"]");
-        assertThat(streams.get("/v1/stream/chat/open?offset=" + returned.getProperty("stream.end")).text())
+        assertThat(streams.get("/v1/stream/chat/open?offset=" + returned.getProperty("stream.end"))
+                        .text())
                 .isEqualTo("[\"again\"]");
 
         assertThat(streams.get("/v1/stream/chat/closed?offset=-1").text()).isEqualTo("[\"bye\"]");
@@ -120,7 +123,10 @@ class MetadataVersion16Test {
     }
 
     private String erasureState(TestHttpClient http, String name) throws Exception {
-        return http.get("/v1/erasures/" + returned.getProperty(name)).json().path("state").asText();
+        return http.get("/v1/erasures/" + returned.getProperty(name))
+                .json()
+                .path("state")
+                .asText();
     }
 
     private static List<String> history(TestHttpClient http, String key) throws Exception {
