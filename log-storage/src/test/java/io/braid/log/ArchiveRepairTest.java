@@ -468,4 +468,47 @@ class ArchiveRepairTest {
                 .filteredOn(key -> key.endsWith(".segment"))
                 .hasSizeBetween(2, 4);
     }
+
+    /** Leaves the follower with the only local copy of the first object's records, and without the later entries. */
+    private String outdateFollower() throws IOException {
+        archive(TIERED, 15);
+        String object = keys(".segment").get(0);
+        shard.replicas.remove(follower);
+        shard.removed.add(follower);
+        shard.policy = ArchivedShard.POLICY;
+        archive(TIERED, 25);
+        assertThat(shard.leader.objectsAboveFrontier()).doesNotContain(object);
+        return object;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "start"})
+    void outdatedReplicaIsReplacedOnlyAfterItHasRepairedTheStore(String how) throws IOException {
+        damage(outdateFollower(), how);
+        shard.store.inject((operation, key) -> operation == StoreOperation.PUT ? Fault.DENIED : Fault.NONE);
+        assertThat(follower.log().archive().mayReplace()).isFalse();
+        shard.settle();
+        assertThat(follower.log().archive().mayReplace()).isFalse();
+        assertThat(follower.status().failure()).isNotNull();
+
+        shard.store.inject(Fault.NONE);
+        shard.settle();
+        assertThat(follower.log().archive().mayReplace()).isTrue();
+        follower.replace();
+        shard.removed.remove(follower);
+        shard.replicas.add(follower);
+        shard.leader.log().archive().checkNow(true);
+        assertIntact();
+    }
+
+    @Test
+    void oldCheckDoesNotAllowAReplacement() throws IOException {
+        outdateFollower();
+        assertThat(follower.log().archive().mayReplace()).isFalse();
+        shard.settle();
+        assertThat(follower.log().archive().mayReplace()).isTrue();
+
+        shard.settle(60_000);
+        assertThat(follower.log().archive().mayReplace()).isFalse();
+    }
 }

@@ -57,6 +57,11 @@ public final class LogArchive {
     /** Null unless the shard has moved away, in which case this is the only job. */
     private RemovalCheck removal;
 
+    /** Null unless a copy of the leader's log waits to replace this one. */
+    private Replacement replacement;
+
+    private record Replacement(RemovalCheck check, long nextLsn) {}
+
     private boolean working;
     private volatile Runnable result;
     private long polledMs;
@@ -90,6 +95,9 @@ public final class LogArchive {
             return Optional.empty();
         }
         polledMs = nowMs;
+        if (replacement != null && replacement.nextLsn() != log.nextLsn()) {
+            endReplacement();
+        }
         updateRole(leader);
         Runnable done = result;
         if (done != null) {
@@ -300,11 +308,37 @@ public final class LogArchive {
         if (removal != null) {
             removal.request();
         }
+        if (replacement != null) {
+            replacement.check().request();
+        }
     }
 
-    /** Returns whether the broker may archive its logs. Any thread. */
-    public boolean hasStore() {
-        return remote.allowsArchives();
+    /** Returns whether the broker archives its logs, or this log was archived when it was opened. Any thread. */
+    public boolean mayHoldLastCopies() {
+        return remote.allowsArchives() || replica.wasArchived();
+    }
+
+    /**
+     * Returns whether a copy of the leader's log may replace this one, and otherwise starts the check that allows it. The
+     * copy has only the indexes of the archived records, so the store must have intact copies of the local ones.
+     */
+    public boolean mayReplace() {
+        if (log.marks().catalog().isEmpty()) {
+            return true;
+        }
+        if (replacement == null || replacement.check().hasExpired()) {
+            endReplacement();
+            replacement = new Replacement(new RemovalCheck(replica, () -> {}), log.nextLsn());
+            jobs.add(replacement.check());
+        }
+        return replacement.check().hasPassed();
+    }
+
+    private void endReplacement() {
+        if (replacement != null) {
+            jobs.remove(replacement.check());
+            replacement = null;
+        }
     }
 
     /**
@@ -449,7 +483,7 @@ public final class LogArchive {
                 .map(ArchiveJob::failure)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .orElse(null);
+                .orElse(replacement == null ? null : replacement.check().problem());
     }
 
     /** Stops for good, without waiting for the store. */

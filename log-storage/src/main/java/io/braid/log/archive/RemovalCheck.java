@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the stored copies of a removed replica's records before the broker deletes its log, because the remaining
+ * Verifies the stored copies of a replica's records before the broker deletes or replaces its log, because the other
  * replicas may have only the indexes. It repairs the objects that it can, and otherwise waits for their repair or deletion.
  *
  * <p>The replica receives no more entries, so each pass finds the newest catalog in the store. An object counts as damaged
@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class RemovalCheck extends ArchiveJob {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalCheck.class);
     private static final long MIN_PAUSE_MS = 250;
+    private static final long MIN_VALID_MS = 60_000;
 
     private final ReplicaArchive replica;
     private final Runnable onVerified;
@@ -43,6 +44,7 @@ final class RemovalCheck extends ArchiveJob {
     private boolean finished;
     private String problem;
     private long passedMs;
+    private long validUntilMs;
     private long pauseMs;
 
     RemovalCheck(ReplicaArchive replica, Runnable onVerified) {
@@ -53,6 +55,15 @@ final class RemovalCheck extends ArchiveJob {
     /** Returns the reason why the log cannot be deleted and the fix, or null. */
     String problem() {
         return failure() == null ? problem : failure();
+    }
+
+    boolean hasPassed() {
+        return finished;
+    }
+
+    /** Returns whether the check passed so long ago that it must be repeated. */
+    boolean hasExpired() {
+        return finished && replica.remote().monotonicMs() >= validUntilMs;
     }
 
     void request() {
@@ -175,13 +186,15 @@ final class RemovalCheck extends ArchiveJob {
         }
         problem = damaged.isEmpty()
                 ? null
-                : "a removed replica may have the last copy of records in the damaged object "
+                : "a removed or outdated replica may have the last copy of records in the damaged object "
                         + replica.keys().segment(damaged.get(0))
                         + "; keep the broker's disks until you have put the object back, or restored or deleted its records";
         passedMs = nowMs;
         pauseMs = Math.min(replica.remote().settings().checkIntervalMs(), Math.max(MIN_PAUSE_MS, 2 * pauseMs));
         finished = intact;
         if (finished) {
+            validUntilMs = replica.remote().monotonicMs()
+                    + Math.max(MIN_VALID_MS, replica.remote().settings().checkIntervalMs());
             onVerified.run();
         }
     }

@@ -50,6 +50,11 @@ final class ReplicaArchive extends ArchiveJob {
         return lastCatalog().equals(recoveredCatalog) ? recoveredCatalog : Optional.empty();
     }
 
+    /** Returns whether the log named a catalog when it was opened. Any thread. */
+    boolean wasArchived() {
+        return recoveredCatalog.isPresent();
+    }
+
     OpenArchive open() {
         return open;
     }

@@ -156,7 +156,11 @@ final class SnapshotCopier implements AutoCloseable {
     }
 
     private boolean run(Job job) {
-        if (closed || job.endpoint().isEmpty() || !job.wanted().getAsBoolean() || !copying.add(job.shardId())) {
+        if (closed
+                || job.endpoint().isEmpty()
+                || !job.wanted().getAsBoolean()
+                || !target.mayReplace(job.shardId())
+                || !copying.add(job.shardId())) {
             return false;
         }
         Endpoint at = job.endpoint().get();

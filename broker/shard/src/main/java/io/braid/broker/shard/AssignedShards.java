@@ -56,7 +56,7 @@ final class AssignedShards {
     /** The logs of shards that have moved away, until their archives are verified. Changed only under {@link #opening}. */
     private final Map<Integer, Removal> removals = new ConcurrentHashMap<>();
 
-    private record Removal(ShardImage shard, ShardHost host, AtomicBoolean due) {}
+    private record Removal(ShardImage shard, AtomicBoolean due) {}
 
     /** An image that is at least as new as {@link #assignments}, or null before the first. */
     private volatile ClusterImage latest;
@@ -145,7 +145,7 @@ final class AssignedShards {
     }
 
     private static boolean mayHoldLastCopies(ShardHost host) {
-        return host != null && host.log().archive().hasStore();
+        return host != null && host.log().archive().mayHoldLastCopies();
     }
 
     private boolean isMine(ShardImage shard) {
@@ -187,19 +187,29 @@ final class AssignedShards {
         }
     }
 
-    /** Deletes a log now, or once the store is known to have its archived records. The other replicas have the rest. */
+    /**
+     * Deletes a log now, or once the store is known to have its archived records. The leader has the rest, so the log stays
+     * until an image names one.
+     */
     private void release(ShardImage shard) {
+        if (lacksLeader(shard)) {
+            return;
+        }
         ShardHost host = shards.find(shard.id());
         if (shard.replicas().isEmpty() || !mayHoldLastCopies(host)) {
             deleteLog(shard);
             return;
         }
-        Removal removal = new Removal(shard, host, new AtomicBoolean());
+        Removal removal = new Removal(shard, new AtomicBoolean());
         removals.put(shard.id(), removal);
         host.submit(nowMs -> host.log().archive().onRemoved(() -> removal.due().set(true)));
     }
 
-    /** Deletes the released logs whose archives are verified. A failed log can repair nothing, so it is deleted too. */
+    private static boolean lacksLeader(ShardImage shard) {
+        return !shard.replicas().isEmpty() && shard.leader() == ShardImage.NO_LEADER;
+    }
+
+    /** Deletes the released logs whose archives are verified. A failed log stays until a rebuild or a restart has reopened it. */
     void deleteReleased(Executor background) {
         removals.forEach((id, removal) -> {
             if (removal.due().getAndSet(false)) {
@@ -210,9 +220,6 @@ final class AssignedShards {
                         }
                     }
                 });
-            } else {
-                shards.submit(id, (host, nowMs) -> removal.due()
-                        .compareAndSet(false, removal.host().offline()));
             }
         });
     }
@@ -345,16 +352,28 @@ final class AssignedShards {
         return suspended.size();
     }
 
-    /** Drops a suspended shard and returns true if it has moved away or was removed. Only its log's owner may call this. */
-    boolean dropIfMoved(int shardId) {
+    /** Returns the shard if it has moved away or was removed. */
+    private Optional<ShardImage> moved(int shardId) {
+        ClusterImage image = latest;
+        if (image == null || assignments.containsKey(shardId)) {
+            return Optional.empty();
+        }
+        return image.wasRemoved(shardId)
+                ? Optional.of(removed(shardId, null))
+                : image.shard(shardId).filter(shard -> !isMine(shard));
+    }
+
+    /**
+     * Drops a suspended shard and returns true if it has moved away or was removed. An archived log that has moved must be
+     * reopened instead, because only an open log can verify the store. Only the log's owner may call this.
+     *
+     * @param previous the suspended host, or empty if the shard was deferred, which only happens to an archived log
+     */
+    boolean dropIfMoved(int shardId, Optional<ShardHost> previous) {
         synchronized (opening) {
-            ClusterImage image = latest;
-            if (image == null || assignments.containsKey(shardId)) {
-                return false;
-            }
-            Optional<ShardImage> moved = image.wasRemoved(shardId)
-                    ? Optional.of(removed(shardId, null))
-                    : image.shard(shardId).filter(shard -> !isMine(shard));
+            boolean archived = previous.map(AssignedShards::mayHoldLastCopies).orElse(true);
+            Optional<ShardImage> moved =
+                    moved(shardId).filter(shard -> shard.replicas().isEmpty() || !(archived || lacksLeader(shard)));
             if (moved.isPresent()) {
                 suspended.remove(shardId);
                 deleteLog(moved.get());
@@ -370,11 +389,9 @@ final class AssignedShards {
      */
     void resume(ShardHost host, Optional<ShardHost> previous) {
         synchronized (opening) {
-            if (dropIfMoved(host.shardId())) {
-                return;
-            }
             suspended.remove(host.shardId());
             offline.remove(host.shardId());
+            moved(host.shardId()).ifPresent(shard -> releaseReopened(host, shard));
             ShardAssignment now = assignments.get(host.shardId());
             ClusterImage image = latest;
             if (now != null) {
@@ -389,6 +406,13 @@ final class AssignedShards {
                 });
             }
         }
+    }
+
+    /** A host does no work on its archive until it has an assignment. */
+    private void releaseReopened(ShardHost host, ShardImage shard) {
+        ShardAssignment assignment = ShardAssignment.of(latest, shard);
+        host.submit(nowMs -> host.assign(assignment, nowMs));
+        release(shard);
     }
 
     /** See {@link ShardReplication#finishInstall}. */

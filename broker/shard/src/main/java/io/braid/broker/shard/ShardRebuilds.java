@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Reopens the shards whose state on disk is corrupt, whose code has thrown an exception, or whose recovery could not
  * read the object store. A rebuild may
  * replay an entire log, so it runs on a separate thread, and the other shards continue to follow the metadata. It is
- * retried until it succeeds or the shard moves away. Clients receive retriable errors meanwhile. Thread-safe.
+ * retried until it succeeds or the log can be dropped. Clients receive retriable errors meanwhile. Thread-safe.
  */
 final class ShardRebuilds implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRebuilds.class);
@@ -68,7 +68,7 @@ final class ShardRebuilds implements AutoCloseable {
     private void rebuild(int shardId, Optional<ShardHost> previous) {
         try {
             long retryS = 1;
-            while (!assigned.dropIfMoved(shardId)
+            while (!assigned.dropIfMoved(shardId, previous)
                     && !tryRebuild(shardId, previous, retryS)
                     && !closed.await(retryS, TimeUnit.SECONDS)) {
                 retryS = Math.min(2 * retryS, MAX_RETRY_S);

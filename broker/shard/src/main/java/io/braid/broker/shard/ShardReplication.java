@@ -160,6 +160,14 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
         return CompletableFuture.failedFuture(error.exception(message));
     }
 
+    @Override
+    public boolean mayReplace(int shardId) {
+        return shards.query(shardId, Delivery.QUEUED, false, host -> host.log()
+                        .archive()
+                        .mayReplace())
+                .join();
+    }
+
     /**
      * Starts or resumes copying another replica's log. The shard's current log stays in use until
      * {@link #finishInstall}. Blocks.

@@ -7,6 +7,11 @@ import java.util.function.BooleanSupplier;
 
 /** The destination of a shard snapshot. Its methods block and are called on the copier thread. */
 public interface SnapshotTarget {
+    /** Returns false until the store is known to have the archived records of the log that a copy would replace. */
+    default boolean mayReplace(int shardId) {
+        return true;
+    }
+
     /** Starts a copy, or resumes an interrupted one. */
     SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException;
 

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A shard whose recovery cannot read the object store stays offline and is retried. */
 @Timeout(120)
 class DeferredRecoveryTest {
+    private final AtomicInteger failures = new AtomicInteger();
     private TwoBrokers brokers;
     private volatile boolean down;
     private volatile long timeoutMs;
@@ -40,6 +42,7 @@ class DeferredRecoveryTest {
         brokers.replicateUntil(brokers.append(TestBatches.plain(0, 1, 2)));
         brokers.segments = file -> {
             if (down) {
+                failures.incrementAndGet();
                 brokers.skippedMs.addAndGet(timeoutMs);
                 throw new StoreException(StoreException.Kind.UNAVAILABLE, "the store is down");
             }
@@ -109,13 +112,41 @@ class DeferredRecoveryTest {
     }
 
     @Test
-    void shardThatMovesAwayIsDroppedDuringTheOutage() throws Exception {
+    void shardThatMovesAwayIsKeptDuringTheOutage() throws Exception {
         down = true;
         restartFollower();
         Path files = brokers.data(brokers.followerId()).resolve("shards/" + brokers.shard);
-        assertThat(files).exists();
         assertThat(brokers.follower.recovering()).isOne();
+        moveOffTheFollower();
+        brokers.apply();
+        int before = failures.get();
 
+        pollUntil(() -> failures.get() > before);
+        assertThat(files).exists();
+
+        down = false;
+        pollUntil(() -> !Files.exists(files));
+        assertThat(brokers.follower.recovering()).isZero();
+    }
+
+    @Test
+    void removedReplicaStaysWhileItsShardHasNoLeader() throws Exception {
+        Path files = brokers.data(brokers.followerId()).resolve("shards/" + brokers.shard);
+        int leader = brokers.leaderId();
+        moveOffTheFollower();
+        for (int id : List.of(3, leader)) {
+            brokers.controller.apply(new Command.FenceBroker(id, brokers.brokerEpochs[id]));
+        }
+        assertThat(shard().leader()).isEqualTo(ShardImage.NO_LEADER);
+        brokers.apply();
+        assertThat(files).exists();
+
+        brokers.controller.apply(new Command.UnfenceBroker(leader, brokers.brokerEpochs[leader]));
+        brokers.apply();
+        assertThat(files).doesNotExist();
+    }
+
+    private void moveOffTheFollower() {
         int leader = brokers.leaderId();
         List<Integer> target = List.of(leader, 3);
         brokers.register(3);
@@ -130,10 +161,6 @@ class DeferredRecoveryTest {
                         .map(id -> new Command.InSyncReplica(id, brokers.brokerEpochs[id]))
                         .toList()));
         assertThat(shard().replicas()).isEqualTo(target);
-        brokers.apply();
-
-        pollUntil(() -> !Files.exists(files));
-        assertThat(brokers.follower.recovering()).isZero();
     }
 
     @Test

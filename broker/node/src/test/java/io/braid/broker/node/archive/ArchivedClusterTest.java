@@ -40,6 +40,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
 class ArchivedClusterTest {
@@ -194,8 +196,10 @@ class ArchivedClusterTest {
         }
     }
 
-    @Test
-    void removedFollowerRepairsTheStoreBeforeItsLogIsDeleted(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void removedFollowerRepairsTheStoreBeforeItsLogIsDeleted(boolean logFails, @TempDir Path directory)
+            throws Exception {
         Path store = directory.resolve("store");
         String[] settings = TieredTopics.settings(
                 store, "auto.leader.rebalance.enable=false", "remote.storage.check.bytes.per.second=1");
@@ -251,12 +255,72 @@ class ArchivedClusterTest {
                     .orElse(false));
             assertThat(moves.relocation(TOPIC, 0).hasMoved()).isFalse();
 
-            cluster.start(removed);
+            if (logFails) {
+                Path unmounted = Files.move(store, directory.resolve("unmounted"));
+                cluster.start(removed);
+                failAndAwaitReopening(cluster.node(removed), shard.id());
+                Files.move(unmounted, store);
+            } else {
+                cluster.start(removed);
+            }
 
             Waits.await("the log is deleted")
                     .until(() -> !Files.exists(cluster.data(removed).resolve("shards/" + shard.id())));
             moves.awaitState(TOPIC, 0, Relocation::hasMoved);
             assertThat(read(cluster.node(leader), TOPIC)).containsExactly(0);
+        }
+    }
+
+    private static void failAndAwaitReopening(TestNode node, int shard) {
+        SharedLog failed = NodeInternals.inspect(node.node(), shard, log -> log).orElseThrow();
+        assertThat(NodeInternals.<Boolean>inspect(node.node(), shard, log -> {
+                    throw new IllegalStateException("injected defect");
+                }))
+                .isEmpty();
+        Waits.await("the log is reopened").until(() -> NodeInternals.inspect(node.node(), shard, log -> log != failed)
+                .orElse(false));
+    }
+
+    @Test
+    void outdatedFollowerRepairsTheStoreBeforeACopyReplacesItsLog(@TempDir Path directory) throws Exception {
+        Path store = directory.resolve("store");
+        String[] settings = TieredTopics.settings(
+                store, "remote.storage.check.bytes.per.second=1", "remote.storage.object.bytes=65536");
+        try (var cluster = TestCluster.inThisJvm(directory, 3, settings)) {
+            cluster.createTopic(TOPIC, 1, Map.of());
+            cluster.awaitInSync(TOPIC, 3);
+            int leader = cluster.leader(TOPIC);
+            int outdated = leader % 3 + 1;
+            try (var producer = cluster.node(leader).producer()) {
+                write(producer, TOPIC, 0, 1, BYTES);
+            }
+            Waits.await("the follower has applied the upload").until(() -> inspect(
+                            cluster.node(outdated),
+                            log -> log.archive().status().objects() > 0)
+                    .orElse(false));
+            List<File> objects = TieredTopics.files(store.toFile())
+                    .filter(file -> file.getName().endsWith(".segment"))
+                    .toList();
+            cluster.take(outdated).close();
+            RawShareMember.configure(
+                    cluster.admin(), ConfigResource.Type.TOPIC, TOPIC, "remote.storage.enable", "true");
+            RawShareMember.configure(cluster.admin(), ConfigResource.Type.TOPIC, TOPIC, "local.retention.ms", "1");
+            archive(cluster, 1, 3);
+            for (int id : List.of(leader, 6 - leader - outdated)) {
+                Waits.await("broker " + id + " has only the indexes").until(() -> inspect(
+                                cluster.node(id),
+                                log -> log.archive().status().frontierLsn() > 0
+                                        && log.archive().localBytes() < BYTES)
+                        .orElse(false));
+            }
+            for (File object : objects) {
+                Files.write(object.toPath(), new byte[100], StandardOpenOption.WRITE);
+            }
+
+            cluster.start(outdated);
+            cluster.awaitInSync(TOPIC, 3);
+
+            assertThat(read(cluster.node(leader), TOPIC)).isEqualTo(numbers(0, 3));
         }
     }
 
