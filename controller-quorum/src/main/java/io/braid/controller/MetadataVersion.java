@@ -188,6 +188,9 @@ public final class MetadataVersion {
     /** From this level on, shards record their forced elections, and an operator can choose the replica. */
     public static final short FORCED_ELECTIONS = 17;
 
+    /** From this level on, the metadata records the brokers' disks, so that a copy of a stopped cluster is fenced. */
+    public static final short KNOWN_DISKS = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.archive.fence.DiskIdentity;
 import io.braid.broker.archive.fence.FencedStore;
 import io.braid.broker.archive.point.PointPins;
 import io.braid.broker.component.Component;
@@ -11,17 +12,21 @@ import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
+import io.braid.log.LogDirectory;
 import io.braid.log.remote.RemoteSettings;
 import io.braid.log.remote.RemoteStorage;
 import io.braid.log.store.MeteredStore;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** Connects a broker's logs to the object store, if the node has one. It must be closed after the logs. Thread-safe. */
 final class ArchiveRole implements AutoCloseable {
@@ -35,6 +40,7 @@ final class ArchiveRole implements AutoCloseable {
     private final ScheduledExecutorService claims;
     private final long startPinMs;
     private volatile Path scratch;
+    private volatile Set<String> disks = Set.of();
     private volatile String clusterId = "";
 
     ArchiveRole(NodeConfig config, NodePlatform platform, MetadataSource metadata) {
@@ -50,6 +56,7 @@ final class ArchiveRole implements AutoCloseable {
                 metered,
                 settings.url().orElseThrow().toString(),
                 config.node().nodeId(),
+                () -> disks,
                 () -> metadata,
                 settings.deleteGraceMs(),
                 monotonicMs));
@@ -106,8 +113,13 @@ final class ArchiveRole implements AutoCloseable {
     }
 
     /** Supplies what recovery needs to reach the archive before the broker has registered. */
-    void onDirectoriesOpened(Path first, List<MetaProperties> metas) {
-        scratch = first.resolve(SCRATCH_DIRECTORY);
+    void onDirectoriesOpened(Collection<LogDirectory> directories, List<MetaProperties> metas) {
+        scratch = directories.iterator().next().path().resolve(SCRATCH_DIRECTORY);
+        if (store.isPresent()) {
+            disks = directories.stream()
+                    .map(directory -> DiskIdentity.of(directory.path(), directory.directoryId()))
+                    .collect(Collectors.toSet());
+        }
         clusterId = metas.stream()
                 .flatMap(meta -> meta.clusterId().stream())
                 .findFirst()

@@ -265,7 +265,7 @@ public final class BraidNode implements AutoCloseable {
                     runtime, () -> MetaProperties.open(path, config.node().nodeId())));
         }
         RestartEvidence evidence = new RestartEvidence(List.copyOf(directories.values()), metas);
-        archive.onDirectoriesOpened(directories.keySet().iterator().next(), metas);
+        archive.onDirectoriesOpened(directories.values(), metas);
         ListenerPorts ports = opened(ListenerPorts.reserve(runtime, config));
         MemoryReport.log(plan); // after the checks whose failure must be the only line of output
         EventLoopGroup group = eventLoops(metrics);

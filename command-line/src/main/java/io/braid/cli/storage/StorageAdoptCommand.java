@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "adopt",
         description = {
-            "Assign the object store to this cluster after a conflict with a copy of it, a change of URL, or the loss of a directory.",
+            "Assign the object store to this cluster after a conflict with a copy of it, a move to other disks, a change of URL, or the loss of a directory.",
             "Other copies stop changing the store, and this cluster may delete the objects that they need."
         })
 final class StorageAdoptCommand extends OperatorCommand {

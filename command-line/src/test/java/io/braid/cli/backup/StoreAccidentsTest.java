@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -201,8 +202,11 @@ class StoreAccidentsTest {
 
     private void letCopyWriteFirst() throws Exception {
         stopAndCopyTo("first");
+        Set<Path> before = Set.copyOf(objects(store, ""));
         try (TestNode copy = start("first")) {
-            braid(copy, "storage upload");
+            assertFenced(copy);
+            assertThat(objects(store, "")).containsExactlyInAnyOrderElementsOf(before);
+            braid(copy, "storage adopt --yes");
             node = start("original");
             write();
             assertFenced(node);

@@ -92,11 +92,11 @@ record ClaimHistory(ClusterImage image) {
                 .toList();
     }
 
-    private Map<String, String> config(String name) {
+    Map<String, String> config(String name) {
         return image.config(ClusterImage.STORE_CLAIM_RESOURCE, prefix() + name);
     }
 
-    private Command change(String name, List<ConfigChange.Operation> operations) {
+    Command change(String name, List<ConfigChange.Operation> operations) {
         return new Command.AlterConfigs(
                 List.of(new ConfigChange(ClusterImage.STORE_CLAIM_RESOURCE, prefix() + name, false, operations)),
                 false);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -41,20 +42,23 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>Each broker renews its claim at startup, every minute, and within 10 s of a change. If the original has renewed a
- * claim since the snapshot, the copy is fenced. If the copy claims first, a stopped original is fenced when it starts;
- * with a running original, both are fenced within two minutes.
+ * claim since the snapshot, the copy is fenced. So is a copy without {@link KnownDisks}, which writes no claim. If any other
+ * copy claims first, a stopped original is fenced when it starts; with a running original, both are fenced within two minutes.
  */
 public final class FencedStore extends InterceptingStore {
     private static final Logger LOG = LoggerFactory.getLogger(FencedStore.class);
     private static final long MIN_INTERVAL_MS = 1000;
     private static final long MAX_INTERVAL_MS = 60_000;
     private static final long INTERVAL_AFTER_CHANGE_MS = 10_000;
+    private static final long DISKS_POLL_MS = 50;
+    private static final int DISKS_POLLS = 60;
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     private final NodeRuntime runtime;
     private final ObjectStore store;
     private final String url;
     private final int broker;
+    private final Supplier<Set<String>> disks;
     private final Supplier<MetadataSource> metadata;
     private final LongSupplier monotonicMs;
     private final long intervalMs;
@@ -63,6 +67,9 @@ public final class FencedStore extends InterceptingStore {
     private volatile long inspectedMs = NEVER;
     private volatile long renewedMs = NEVER;
     private volatile boolean changed;
+
+    /** Whether a known broker has had the time to record this broker's disks. */
+    private volatile boolean awaitedDisks;
     /** Whether the last listing found a used directory without claims. Unlike a conflict, this ends when they return. */
     private volatile boolean unmounted;
 
@@ -81,12 +88,18 @@ public final class FencedStore extends InterceptingStore {
      */
     private record Conflict(long term, String reason, boolean mutual) {}
 
-    /** @param deleteGraceMs the time within which two running copies must notice each other */
+    /**
+     * Wraps a store without any I/O.
+     *
+     * @param disks the {@link DiskIdentity} of each usable log directory
+     * @param deleteGraceMs the time within which two running copies must notice each other
+     */
     public FencedStore(
             NodeRuntime runtime,
             ObjectStore store,
             String url,
             int broker,
+            Supplier<Set<String>> disks,
             Supplier<MetadataSource> metadata,
             long deleteGraceMs,
             LongSupplier monotonicMs) {
@@ -96,6 +109,7 @@ public final class FencedStore extends InterceptingStore {
         this.store = store;
         this.url = url;
         this.broker = broker;
+        this.disks = disks;
         this.metadata = metadata;
         this.monotonicMs = monotonicMs;
         this.intervalMs = Math.max(MIN_INTERVAL_MS, Math.min(MAX_INTERVAL_MS, deleteGraceMs / 4));
@@ -119,6 +133,7 @@ public final class FencedStore extends InterceptingStore {
 
     private void requireOwnership(long maxAgeMs) throws StoreException {
         requireNoConflict();
+        requireKnownDisks();
         if (lacksClaim()) {
             synchronized (this) {
                 if (lacksClaim()) {
@@ -128,6 +143,55 @@ public final class FencedStore extends InterceptingStore {
         } else if (isDirectory() || monotonicMs.getAsLong() - inspectedMs >= maxAgeMs) {
             inspect();
         }
+    }
+
+    private boolean usesDisks() {
+        return history().image().metadataVersion() >= MetadataVersion.KNOWN_DISKS;
+    }
+
+    private KnownDisks knownDisks() {
+        return new KnownDisks(history(), broker, disks.get());
+    }
+
+    private boolean hasUnknownDisks() {
+        return usesDisks() && !knownDisks().isKnown();
+    }
+
+    private void updateDisks() throws StoreException {
+        if (usesDisks() && knownDisks().update().isPresent()) {
+            commit(history().barrier());
+            Optional<Command> update = knownDisks().update();
+            if (update.isPresent()) {
+                commit(update.get());
+            }
+        }
+    }
+
+    /** Waits once for a known broker, so that a new or replaced broker does not report a conflict. */
+    private void requireKnownDisks() throws StoreException {
+        if (!hasUnknownDisks()) {
+            return;
+        }
+        updateDisks();
+        try {
+            for (int i = 0; i < DISKS_POLLS && !awaitedDisks && hasUnknownDisks(); i++) {
+                TimeUnit.MILLISECONDS.sleep(DISKS_POLL_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (hasUnknownDisks()) {
+            if (!awaitedDisks) {
+                awaitedDisks = true;
+                LOG.error("event=store_fenced reason=\"{}\"", unknownDisksReason());
+            }
+            throw new StoreException(StoreException.Kind.MISCONFIGURED, unknownDisksReason());
+        }
+    }
+
+    private String unknownDisksReason() {
+        return "no running broker has its original disks, so another copy of this cluster may need the store;"
+                + " start such a broker, or run braid storage adopt if this copy replaces the original";
     }
 
     private boolean isDirectory() {
@@ -167,6 +231,7 @@ public final class FencedStore extends InterceptingStore {
     @Override
     public boolean allowsRefill() {
         try {
+            requireKnownDisks();
             Set<Integer> writers = inspect().stream().map(Claim::broker).collect(Collectors.toSet());
             return usesClaims()
                     && history().image().runningBrokerIds().stream()
@@ -179,6 +244,9 @@ public final class FencedStore extends InterceptingStore {
     /** Returns the reason why the store must not be changed and the fix, or an empty string. Does not block. */
     public String conflict() {
         String reason = termConflict();
+        if (reason.isEmpty() && awaitedDisks && hasUnknownDisks()) {
+            return unknownDisksReason();
+        }
         return reason.isEmpty() && unmounted ? unmountedReason() : reason;
     }
 
@@ -187,8 +255,18 @@ public final class FencedStore extends InterceptingStore {
         return last.term() == history().term() ? last.reason() : "";
     }
 
-    /** Renews the claim if that is due. Call this at least once per second. */
+    /** Records new disks, and renews the claim if that is due. Call this at least once per second. */
     public void maintain() {
+        try {
+            updateDisks();
+            requireKnownDisks();
+            renewIfDue();
+        } catch (StoreException e) {
+            LOG.debug("event=store_claim_failed reason=\"{}\"", e.getMessage()); // The next write reports the failure.
+        }
+    }
+
+    private void renewIfDue() throws StoreException {
         long nowMs = monotonicMs.getAsLong();
         if (nowMs - renewedMs < (changed ? Math.min(intervalMs, INTERVAL_AFTER_CHANGE_MS) : intervalMs)
                 || !usesClaims()) {
@@ -196,13 +274,9 @@ public final class FencedStore extends InterceptingStore {
         }
         renewedMs = nowMs;
         try {
-            try {
-                renew();
-            } finally {
-                announceConflict();
-            }
-        } catch (StoreException e) {
-            LOG.debug("event=store_claim_failed reason=\"{}\"", e.getMessage()); // The next write reports the failure.
+            renew();
+        } finally {
+            announceConflict();
         }
     }
 
@@ -219,6 +293,9 @@ public final class FencedStore extends InterceptingStore {
                 listClaims().stream().mapToLong(Claim::term).reduce(history().term(), Math::max) + 1;
         commit(history().startTerm(term));
         claim(true);
+        if (usesDisks()) {
+            commit(knownDisks().recordAll());
+        }
         unmounted = false;
         LOG.warn("event=store_adopted term={}", term);
     }

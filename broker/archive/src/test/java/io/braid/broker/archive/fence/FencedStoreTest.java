@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class FencedStoreTest {
@@ -43,6 +44,9 @@ class FencedStoreTest {
 
         boolean down;
 
+        /** The part of its disks' identities that a copy changes. */
+        String place = "original";
+
         Cluster() {
             this(MetadataVersion.LATEST);
         }
@@ -53,9 +57,16 @@ class FencedStoreTest {
             controller.addBroker(2, "PLAINTEXT", "localhost", 2);
         }
 
+        /** Returns a copy whose disks cannot be distinguished from this cluster's. */
         Cluster snapshot() {
             Cluster copy = new Cluster();
             commands.forEach(copy.controller::apply);
+            return copy;
+        }
+
+        Cluster copyToOtherDisks() {
+            Cluster copy = snapshot();
+            copy.place = "copy";
             return copy;
         }
 
@@ -64,7 +75,16 @@ class FencedStoreTest {
         }
 
         FencedStore start(int broker, ObjectStore target, String url) {
-            return new FencedStore(NodeRuntime.SYSTEM, target, url, broker, () -> this, 600_000, () -> nowMs);
+            return start(broker, target, url, Set.of("disk" + broker + "@" + place));
+        }
+
+        FencedStore startWith(int broker, String... disks) {
+            return start(broker, store, "s3://a", Set.of(disks));
+        }
+
+        FencedStore start(int broker, ObjectStore target, String url, Set<String> disks) {
+            return new FencedStore(
+                    NodeRuntime.SYSTEM, target, url, broker, () -> disks, () -> this, 600_000, () -> nowMs);
         }
 
         @Override
@@ -85,6 +105,16 @@ class FencedStoreTest {
             commands.add(command);
             stale = null;
             return controller.submit(command);
+        }
+    }
+
+    @BeforeEach
+    void recordDisks() {
+        for (int broker : List.of(1, 2)) {
+            original.submit(new KnownDisks(
+                                    new ClaimHistory(original.image()), broker, Set.of("disk" + broker + "@original"))
+                            .recordAll())
+                    .join();
         }
     }
 
@@ -145,6 +175,47 @@ class FencedStoreTest {
     }
 
     @Test
+    void copyOfAStoppedClusterChangesNothingUntilItAdoptsTheStore() throws StoreException {
+        original.start(1).put("data", EMPTY);
+        List<String> before = store.keys();
+        Cluster copy = original.copyToOtherDisks();
+        FencedStore copied = copy.start(1);
+        FencedStore empty = copy.startWith(2, "new@copy");
+        passMinute(copied, empty, copied, empty);
+
+        assertFenced(copied);
+        assertFenced(empty);
+        assertThat(store.keys()).isEqualTo(before);
+        original.start(1).put("data", EMPTY);
+
+        copied.adopt();
+        empty.delete(List.of("data"));
+        copy.start(1).put("data", EMPTY);
+        assertFenced(original.start(1));
+    }
+
+    @Test
+    void brokersMoveToOtherDisksOneAtATimeWithoutACommand() throws Exception {
+        FencedStore running = original.start(1);
+        for (int broker : List.of(2, 1)) {
+            FencedStore moved = original.startWith(broker, "disk" + broker + "@moved");
+            passMinute(moved, running);
+            moved.delete(List.of("data"));
+            assertThat(moved.conflict()).isEmpty();
+            running = moved;
+        }
+        original.startWith(1, "disk1@moved", "added@moved").put("data", EMPTY);
+    }
+
+    @Test
+    void soleBrokerMayReplaceItsDiskButNotCopyIt() throws StoreException {
+        Cluster single = new Cluster();
+        single.start(1).put("data", EMPTY);
+        assertFenced(single.copyToOtherDisks().start(1));
+        single.startWith(1, "new@original").delete(List.of("data"));
+    }
+
+    @Test
     void crashesStaleImagesAndLateRequestsNeverFence() throws StoreException {
         Random random = new Random(1);
         FencedStore[] brokers = {original.start(1), original.start(2)};
@@ -167,7 +238,8 @@ class FencedStoreTest {
         passMinute(brokers);
         passMinute(brokers);
         assertThat(store.keys()).hasSize(2);
-        original.image().forEachConfig(config -> assertThat(config.configs()).hasSize(ClaimHistory.MAX_RUNS));
+        assertThat(List.of("1", "2")).allSatisfy(broker -> assertThat(new ClaimHistory(original.image()).config(broker))
+                .hasSize(ClaimHistory.MAX_RUNS));
     }
 
     @Test
