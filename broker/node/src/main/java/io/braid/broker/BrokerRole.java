@@ -56,6 +56,7 @@ final class BrokerRole implements AutoCloseable {
     private final NodeConfig config;
     private final SessionMetadata metadata;
     private final Lifecycle lifecycle;
+    private final SeenMetadata seen;
     private final BrokerComponents components;
     private final CompletableFuture<Void> recovered;
     private volatile BrokerSession session;
@@ -67,6 +68,11 @@ final class BrokerRole implements AutoCloseable {
         this.metadata = node.metadata();
         this.lifecycle = new Lifecycle(node.platform().runtime());
         lifecycle.peerHandlers().register(this::serveSnapshot, ReplicationApis.FETCH_METADATA);
+        this.seen = lifecycle.add(new SeenMetadata(
+                node.platform().runtime(),
+                node.logs().paths().stream()
+                        .filter(path -> !node.logs().failed(path))
+                        .toList()));
         try {
             components = BrokerComponents.create(node, lifecycle);
             lifecycle.monitor();
@@ -120,6 +126,7 @@ final class BrokerRole implements AutoCloseable {
     /** Waits for registration and recovery, and then starts to serve clients. */
     void serve() throws IOException, InterruptedException {
         await(session.ready(), "register with the controllers in controller.quorum.voters");
+        seen.check(session.image().clusterId(), session.brokerEpoch());
         metadata.bind(session);
         await(recovered, "recover");
         ImageFollower follower = components.follower();

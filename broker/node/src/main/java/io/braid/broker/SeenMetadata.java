@@ -1,0 +1,93 @@
+package io.braid.broker;
+
+import io.braid.broker.component.Component;
+import io.braid.image.ClusterImage;
+import io.braid.log.disk.CheckedProperties;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records in each log directory the version of the metadata that the broker has applied. Controllers that have returned to an
+ * older state lack the later topics and shard moves, so a broker that followed them would delete those records. Thread-safe.
+ */
+final class SeenMetadata implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(SeenMetadata.class);
+    private static final String FILE = "seen-metadata";
+    private static final String CLUSTER_ID = "cluster.id";
+    private static final String INDEX = "index";
+    private static final long SAVE_INTERVAL_MS = 1000;
+
+    private final List<Path> files;
+    private final ScheduledExecutorService thread;
+    private volatile ClusterImage applied = ClusterImage.EMPTY;
+    private long savedVersion = ClusterImage.EMPTY.version(); // guarded by this
+
+    SeenMetadata(NodeRuntime runtime, List<Path> directories) {
+        this.files = directories.stream().map(path -> path.resolve(FILE)).toList();
+        this.thread = runtime.scheduler("braid-seen-metadata");
+    }
+
+    /**
+     * Throws if the controllers have lost changes that this broker has applied. Must precede the first image. Blocks.
+     *
+     * @param brokerEpoch the version of the metadata in which this process has registered
+     */
+    void check(String clusterId, long brokerEpoch) throws IOException {
+        if (files.stream().anyMatch(file -> read(file, clusterId) >= brokerEpoch)) {
+            // Each registration advances the controllers, so repeated starts would pass eventually.
+            write(clusterId, Long.MAX_VALUE);
+            throw new IOException("the controllers have older metadata than this broker has applied, so it would delete"
+                    + " the newer topics and replicas; start the controllers with their latest data or accept that loss,"
+                    + " and then delete " + files);
+        }
+        var unused =
+                thread.scheduleWithFixedDelay(this::save, SAVE_INTERVAL_MS, SAVE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private static long read(Path file, String clusterId) {
+        try {
+            Map<String, String> values = CheckedProperties.readOrEmpty(file);
+            return clusterId.equals(values.get(CLUSTER_ID)) ? Long.parseLong(values.get(INDEX)) : -1;
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("event=seen_metadata_not_read file={} reason=\"{}\"", file, e.toString());
+            return -1;
+        }
+    }
+
+    @Override
+    public void beforeImage(ClusterImage image) {
+        applied = image;
+    }
+
+    private synchronized void save() {
+        ClusterImage image = applied;
+        if (image.version() > savedVersion) {
+            write(image.clusterId(), image.version());
+            savedVersion = image.version();
+        }
+    }
+
+    private void write(String clusterId, long version) {
+        for (Path file : files) {
+            try {
+                CheckedProperties.write(
+                        file, Map.of("version", "1", CLUSTER_ID, clusterId, INDEX, Long.toString(version)));
+            } catch (IOException e) {
+                LOG.debug("event=seen_metadata_not_saved file={}", file, e); // The logs report a full or failed disk.
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+        save();
+    }
+}
