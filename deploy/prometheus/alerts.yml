@@ -277,15 +277,6 @@ groups:
           summary: '{{ $labels.instance }} recovered a shard without the log of its last in-sync replica.'
           runbook: docs/guides/troubleshoot.md#braidelectedwithoutlog
 
-      - alert: BraidCommitsUnderReplicated
-        expr: braid_transaction_commit_replica_shortfall > 0
-        for: 0s
-        labels:
-          severity: warning
-        annotations:
-          summary: 'Commits of transactions on {{ $labels.instance }} require fewer replicas than their records.'
-          runbook: docs/guides/troubleshoot.md#braidcommitsunderreplicated
-
       - alert: BraidShardDefect
         expr: increase(braid_shard_defects_total[1h]) > 0
         for: 0s

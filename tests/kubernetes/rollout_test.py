@@ -97,7 +97,7 @@ class Scenario:
 
     def rollback_replaces_a_pod_that_cannot_start(self):
         before = self.pods()
-        helm_upgrade("--set=config.flush=group")
+        helm_upgrade("--set=config.flush=replicated")
         self.await_replaced(before, 3)
         self.set_ready(False, 3, total=2)
         before = self.pods()

@@ -77,6 +77,9 @@ final class CommandLevels {
         if (key.endsWith(".subject.name.strategy")) {
             return MetadataVersion.SUBJECT_STRATEGIES;
         }
+        if (key.equals("flush")) {
+            return MetadataVersion.TOPIC_FLUSH;
+        }
         if (key.equals("key.index")) {
             return MetadataVersion.KEY_INDEX;
         }

@@ -191,6 +191,9 @@ public final class MetadataVersion {
     /** From this level on, the metadata records the brokers' disks, so that a copy of a stopped cluster is fenced. */
     public static final short KNOWN_DISKS = 17;
 
+    /** From this level on, a topic or a rule can set {@code flush}. */
+    public static final short TOPIC_FLUSH = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

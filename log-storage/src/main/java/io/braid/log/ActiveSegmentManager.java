@@ -1,6 +1,5 @@
 package io.braid.log;
 
-import io.braid.log.config.FlushMode;
 import io.braid.log.config.LogConfig;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryHeader;
@@ -280,7 +279,7 @@ final class ActiveSegmentManager {
                     context.directory().driver(),
                     queue,
                     next.ordinal(),
-                    new PagesAhead(context.config().flush() != FlushMode.GROUP, context.clock()));
+                    new PagesAhead(() -> !flusher.servesWriters(), context.clock()));
         }
         SegmentFile file = writer.start(next.ordinal(), next.space().capacityBytes(), context.files());
         flusher.onStarted(file, newQueue ? List.of(context.files().directory(), queue) : List.of(queue));

@@ -361,7 +361,7 @@ public final class LogDirectory implements AutoCloseable {
                     state.driver(),
                     queue,
                     0,
-                    new PagesAhead(false, state.runtime().clock()))) {
+                    new PagesAhead(() -> false, state.runtime().clock()))) {
                 writer.start(0, bytes, files).release();
             }
         } finally {

@@ -382,7 +382,7 @@ public final class SharedLog implements AutoCloseable {
 
     /** Returns the log's flusher, which any thread may use. */
     public LogFlusher flusher() {
-        return flusher;
+        return flusher::flushForWriters;
     }
 
     /**

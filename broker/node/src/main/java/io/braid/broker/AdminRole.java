@@ -82,7 +82,7 @@ final class AdminRole implements Component {
                         AdminHandlers.poolPolicy(node.config()),
                         node.shards()::statuses,
                         moves::send,
-                        (image, topic) -> node.topicSettings().of(image, topic).minInsyncReplicas(),
+                        (image, topic) -> node.topicSettings().of(image, topic).acksAll(),
                         metadata::quorum,
                         () -> Stream.of(
                                         health.issues(),

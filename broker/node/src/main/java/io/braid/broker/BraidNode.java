@@ -7,6 +7,7 @@ import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.QuorumVoter;
 import io.braid.broker.config.ReplicationKeys;
 import io.braid.broker.config.RewriteKeys;
+import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.http.AdminServer;
 import io.braid.broker.metrics.Metric;
@@ -457,7 +458,7 @@ public final class BraidNode implements AutoCloseable {
                 config.get(NodeKeys.LOG_SEGMENT_INITIAL_BYTES),
                 config.get(NodeKeys.LOG_SEGMENT_BYTES),
                 config.get(NodeKeys.LOG_ROLL_MS),
-                config.get(NodeKeys.FLUSH),
+                config.get(TopicDefaultKeys.FLUSH),
                 config.get(NodeKeys.LOG_FLUSH_BYTES),
                 config.get(NodeKeys.LOG_FLUSH_INTERVAL_MS),
                 config.get(NodeKeys.LOG_CHECKPOINT_BYTES),

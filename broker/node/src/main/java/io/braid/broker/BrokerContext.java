@@ -4,6 +4,7 @@ import io.braid.broker.audit.AuditedAuthorizer;
 import io.braid.broker.config.ConfigValues;
 import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.TopicSettings;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.coordinator.CoordinatorLog;
@@ -15,9 +16,10 @@ import io.braid.broker.shard.LogDirectories;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.time.Duration;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /** The services that most of a broker's components use. Thread-safe. */
@@ -48,23 +50,32 @@ record BrokerContext(
         return topicSettings.of(metadata.image(), topic);
     }
 
-    int minInSyncReplicas(TopicImage topic) {
-        return settings(topic).minInsyncReplicas();
+    Durability durability(TopicImage topic) {
+        return settings(topic).acksAll();
     }
 
-    /** Returns 1 for a deleted topic. */
-    int minInSyncReplicas(Uuid topicId) {
-        return metadata.image().topic(topicId).map(this::minInSyncReplicas).orElse(1);
+    /** Requires only one replica for a deleted topic. */
+    Durability durability(Uuid topicId) {
+        return metadata.image().topic(topicId).map(this::durability).orElse(Durability.replicated(1));
+    }
+
+    /**
+     * Returns the conditions for the state of transactions and queues. As in Kafka, the broker's
+     * {@code min.insync.replicas} cannot lower them below the default, but the topic's own setting can.
+     */
+    Durability stateDurability(TopicImage topic) {
+        boolean overridden = topic.configs().containsKey(TopicKeys.MIN_INSYNC_REPLICAS.name());
+        return overridden ? durability(topic) : durability(topic).atLeastDefault();
     }
 
     /** Returns the log of a partition of an internal topic. */
-    CoordinatorLog coordinatorLog(TopicImage topic, int partition, ToIntFunction<TopicImage> minInSyncReplicas) {
+    CoordinatorLog coordinatorLog(TopicImage topic, int partition, Function<TopicImage, Durability> durability) {
         return new ShardCoordinatorLog(
                 shards,
                 topic,
                 partition,
                 () -> metadata.image().topic(topic.name()).orElse(topic),
-                minInSyncReplicas,
+                durability,
                 pools.coldReads());
     }
 

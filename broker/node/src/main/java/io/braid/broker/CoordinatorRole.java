@@ -62,10 +62,7 @@ final class CoordinatorRole implements Component {
         producerIds = new ProducerIds(node.id(), node.metadata());
         consumerGroups = ConsumerGroupConfig.of(node.values(), node.id());
         queueState = new QueueStateTopic(node.metadata(), node.internalPools());
-        CommitDurability durability =
-                new CommitDurability(node.metadata()::image, node::minInSyncReplicas, node.runtime()::monotonicMs);
-        node.metrics().transactions().bindShortfall(durability::shortfall);
-        held = new ShardTransactions(node.shards(), durability::onMarker);
+        held = new ShardTransactions(node.shards(), node::durability);
         groups = createGroups(ofPeers);
         transactions = createTransactions();
         groupHandlers = new GroupHandlers(
@@ -90,7 +87,7 @@ final class CoordinatorRole implements Component {
                         node.values(),
                         node.internalPools(),
                         node.metadata(),
-                        (topic, partition) -> node.coordinatorLog(topic, partition, node::minInSyncReplicas),
+                        (topic, partition) -> node.coordinatorLog(topic, partition, node::durability),
                         this::join,
                         (broker, partitions) -> (broker == node.id() ? here : ofPeers).fetch(broker, partitions),
                         new ThreadTimer(node.runtime(), "braid-groups"),
@@ -113,11 +110,7 @@ final class CoordinatorRole implements Component {
                 node.values(),
                 node.internalPools(),
                 node.metadata(),
-                (topic, partition) -> node.coordinatorLog(
-                        topic,
-                        partition,
-                        of -> TransactionService.minInSyncReplicas(
-                                node.metadata().image(), of, node.minInSyncReplicas(of))),
+                (topic, partition) -> node.coordinatorLog(topic, partition, node::stateDurability),
                 held,
                 groups,
                 node.peers(),

@@ -17,6 +17,7 @@ import io.braid.controller.MetadataVersion;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.log.config.Durability;
 import io.braid.protocol.memory.MemoryShare;
 import java.time.Duration;
 import java.util.Arrays;
@@ -120,8 +121,8 @@ final class MoveRole implements MoveEnvironment, Component {
     }
 
     @Override
-    public int minInSyncReplicas(Uuid topicId) {
-        return node.minInSyncReplicas(topicId);
+    public Durability durability(Uuid topicId) {
+        return node.durability(topicId);
     }
 
     @Override

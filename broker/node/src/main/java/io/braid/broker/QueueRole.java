@@ -95,12 +95,7 @@ final class QueueRole implements Component {
     }
 
     private CoordinatorLog stateLog(TopicImage topic, int partition) {
-        int shardId = topic.shardOf(partition);
-        return node.coordinatorLog(
-                topic,
-                partition,
-                current -> QueueStateTopic.minInSyncReplicas(
-                        node.metadata().image(), current, shardId, node.minInSyncReplicas(current)));
+        return node.coordinatorLog(topic, partition, node::stateDurability);
     }
 
     private Retention retention(TopicImage topic) {

@@ -1,6 +1,6 @@
 package io.braid.log.config;
 
-/** Controls whether a write is acknowledged before or after an fsync ({@code flush}). */
+/** Controls whether a write with acks=all is acknowledged before or after an fsync ({@code flush}). */
 public enum FlushMode {
     /**
      * Acknowledges a write once the in-sync replicas have it in their page caches. A process crash loses nothing; a

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +39,7 @@ public final class GroupFlusher implements LogFlusher {
     private volatile long flushedBytes;
     private volatile long flushedPosition;
     private volatile IOException failure;
+    private volatile long servesWritersUntilNs;
 
     /** A file with bytes that may not be on disk. */
     private static final class Dirty {
@@ -55,6 +57,7 @@ public final class GroupFlusher implements LogFlusher {
         this.failures = failures;
         this.mark = new FlushMark(markFile);
         this.clock = clock;
+        this.servesWritersUntilNs = clock.nowNs();
     }
 
     /** Resets the position after recovery or truncation, when the entire log is on disk. Shard thread only. */
@@ -127,6 +130,17 @@ public final class GroupFlusher implements LogFlusher {
         synchronized (forcing) {
             return failure == null && flushedLsn >= wanted ? flushedLsn : flushNow();
         }
+    }
+
+    /** Like {@link #flush}, for writes that wait for the fsync. */
+    public long flushForWriters() throws IOException {
+        servesWritersUntilNs = clock.nowNs() + TimeUnit.SECONDS.toNanos(1);
+        return flush();
+    }
+
+    /** Returns whether a write has waited for an fsync in the last second. */
+    public boolean servesWriters() {
+        return clock.nowNs() - servesWritersUntilNs < 0;
     }
 
     /** Flushes all appended data, even if {@link #flushedLsn} already covers it, as after a truncation. */

@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /**
  * Writes chunks of zeros ahead of the active segment's end, so that appends find their pages already allocated. Writing
@@ -50,7 +51,7 @@ public final class PagesAhead {
             ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
     private final AtomicReference<Request> due = new AtomicReference<>();
-    private final boolean enabled;
+    private final BooleanSupplier enabled;
     private final NodeClock clock;
     private ActiveFile file = ActiveFile.NONE;
     private long requested;
@@ -62,9 +63,9 @@ public final class PagesAhead {
     /**
      * Creates an instance without an active file.
      *
-     * @param enabled false if every append is fsynced, because an fsync writes entire folios
+     * @param enabled returns false while appends wait for fsyncs, because an fsync writes entire folios
      */
-    public PagesAhead(boolean enabled, NodeClock clock) {
+    public PagesAhead(BooleanSupplier enabled, NodeClock clock) {
         this.clock = clock;
         this.enabled = enabled;
     }
@@ -72,11 +73,9 @@ public final class PagesAhead {
     /** Switches to a new file with a capacity of {@code bytes}. Owner only. */
     void start(FileChannel channel, long bytes) {
         leave();
-        if (enabled) {
-            file = new ActiveFile(channel, bytes);
-            requested = 0;
-            requestedNs = clock.nowNs() - 2 * FAST_NS;
-        }
+        file = new ActiveFile(channel, bytes);
+        requested = 0;
+        requestedNs = clock.nowNs() - 2 * FAST_NS;
     }
 
     /** Stops using the file. No zeros are written to it after this returns. Owner only. */
@@ -125,7 +124,7 @@ public final class PagesAhead {
         if (first) {
             file.skipTo((needed + PAGE_BYTES - 1) & -PAGE_BYTES);
         }
-        if (fast || first) {
+        if ((fast || first) && enabled.getAsBoolean()) {
             due.set(new Request(file, requested, busy ? CHUNK_BYTES : SMALL_CHUNK_BYTES));
         } else {
             file.skipTo(requested);

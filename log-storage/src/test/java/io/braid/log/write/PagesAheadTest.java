@@ -44,7 +44,7 @@ class PagesAheadTest {
     }
 
     private PagesAhead started() {
-        PagesAhead ahead = new PagesAhead(true, NodeRuntime.SYSTEM.clock());
+        PagesAhead ahead = new PagesAhead(() -> true, NodeRuntime.SYSTEM.clock());
         ahead.start(channel, FILE_BYTES);
         return ahead;
     }
@@ -116,7 +116,7 @@ class PagesAheadTest {
 
     @Test
     void disabledWhenEveryAppendIsFsynced() throws IOException {
-        PagesAhead ahead = new PagesAhead(false, NodeRuntime.SYSTEM.clock());
+        PagesAhead ahead = new PagesAhead(() -> false, NodeRuntime.SYSTEM.clock());
         ahead.start(channel, FILE_BYTES);
         ahead.beforeCopy(900_000);
         assertThat(ahead.take()).isEmpty();

@@ -87,7 +87,10 @@ public final class EmbeddedBraid implements AutoCloseable {
                 "0",
                 // Each shard costs files and fsyncs. With two, tests cannot depend on the order of a single log.
                 "shards.per.pool",
-                "2");
+                "2",
+                // The data is deleted with the node, so it need not survive a power failure.
+                "flush",
+                "replicated");
         CompletableFuture<Object> started = onNodeThread(() -> loader.loadClass(NODE_CLASS)
                 .getConstructor(Map.class, Map.class)
                 .newInstance(defaults, settings));

@@ -20,16 +20,17 @@ import io.braid.broker.peer.MoveResponse;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.quorum.message.QuorumInfo;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -37,7 +38,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *
  * @param shards returns the status of this broker's shards
  * @param copies queries the leader of a copy of a partition
- * @param minInSync returns min.insync.replicas of a topic
+ * @param durability returns a topic's conditions for acks=all
  * @param quorum queries the active controller
  * @param health returns the problems that this broker finds in its metrics
  * @param diskPercent measures the fullest disk
@@ -51,7 +52,7 @@ public record OperatorHandlers(
         PoolPolicy pools,
         Supplier<CompletableFuture<List<ShardStatus>>> shards,
         Function<MoveRequest, CompletableFuture<MoveResponse>> copies,
-        ToIntBiFunction<ClusterImage, TopicImage> minInSync,
+        BiFunction<ClusterImage, TopicImage, Durability> durability,
         Supplier<CompletableFuture<QuorumInfo>> quorum,
         Supplier<List<HealthIssue>> health,
         IntSupplier diskPercent,
@@ -94,7 +95,7 @@ public record OperatorHandlers(
                         info -> {
                             ClusterImage image = metadata.image();
                             return new RestartCheckResponse(RestartCheck.reasons(
-                                    image, request.brokerId(), topic -> minInSync.applyAsInt(image, topic), info));
+                                    image, request.brokerId(), topic -> durability.apply(image, topic), info));
                         },
                         background);
     }

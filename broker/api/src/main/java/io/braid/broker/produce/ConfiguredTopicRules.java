@@ -77,7 +77,8 @@ public final class ConfiguredTopicRules implements TopicRules {
                         s.maxDecompressedMessageBytes(),
                         null,
                         null),
-                s.minInsyncReplicas(),
+                s.acksAll(),
+                s.acksLeader(),
                 Stream.of(s.keySchema(), s.valueSchema())
                         .filter(part -> part.validation() != SchemaValidation.NONE)
                         .toList(),

@@ -11,6 +11,7 @@ import io.braid.image.Relocation;
 import io.braid.image.SchemaTable;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPartitioner;
@@ -202,7 +203,7 @@ final class PartitionProduce extends ResolvedPartition {
     /** Replaces the append of a batch that {@link #missedSwitch} with one for the partition's current shard. */
     void reroute(ClusterImage image) {
         resolve(image.topic(topicId()).orElseThrow(), topicId());
-        createAppend(append.minInSyncReplicas());
+        createAppend(append.durability());
     }
 
     /** Returns true once for each append. */
@@ -304,13 +305,13 @@ final class PartitionProduce extends ResolvedPartition {
                     BatchHeader.producerEpoch(records, records.position()),
                     announced));
         }
-        int required = stream.change().isQuery() ? 1 : settings.minInSyncReplicas();
-        createAppend(allAcks ? required : 0);
+        Durability required = stream.change().isQuery() ? Durability.replicated(1) : settings.acksAll();
+        createAppend(allAcks ? required : settings.acksLeader());
     }
 
-    private void createAppend(int minInSyncReplicas) {
+    private void createAppend(Durability durability) {
         submitted = false;
-        append = newAppend(checked.batch(), minInSyncReplicas, checked.logAppendTimeMs())
+        append = newAppend(checked.batch(), durability, checked.logAppendTimeMs())
                 .checkedBy(stream);
         if (expectedEndOffset.isPresent()) {
             append.onlyAt(expectedEndOffset.getAsLong());

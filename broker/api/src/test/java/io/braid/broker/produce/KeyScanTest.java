@@ -7,6 +7,7 @@ import io.braid.image.Configs;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
@@ -137,7 +138,10 @@ class KeyScanTest {
         var topic = new TopicImage(ID, "t", flaw.equals("no homes") ? 2 : 1, false, placements, Configs.of(Map.of()));
 
         var partition = new PartitionProduce(sent, false);
-        partition.routeTo(topic, ID, new TopicRules.Settings(RULES, 1, List.of(), !flaw.equals("unindexed")));
+        partition.routeTo(
+                topic,
+                ID,
+                new TopicRules.Settings(RULES, Durability.NONE, Durability.NONE, List.of(), !flaw.equals("unindexed")));
         partition.check(!flaw.equals("acks"), true, "id", false, 1);
 
         assertThat(partition.error()).isEqualTo(error);

@@ -16,6 +16,7 @@ import io.braid.image.SchemaTable;
 import io.braid.image.SchemaVersion;
 import io.braid.image.StoredSchema;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +85,8 @@ class SchemaCheckTest {
         var rules = TestRules.of(1 << 20, false, Long.MAX_VALUE, Long.MAX_VALUE, false, null);
         var parts = List.of(new TopicSettings.Schema(
                 RecordPart.VALUE, Optional.empty(), SchemaValidation.PAYLOAD, SubjectStrategy.TOPIC_NAME));
-        var schemas = new SchemaCheck(validator, table, "t", new TopicRules.Settings(rules, 1, parts, false));
+        var schemas = new SchemaCheck(
+                validator, table, "t", new TopicRules.Settings(rules, Durability.NONE, Durability.NONE, parts, false));
         var topic = new TopicImage(
                 new Uuid(1, 2), "t", 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
         var batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value.getBytes(UTF_8)));

@@ -13,7 +13,6 @@ import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.text;
 
-import io.braid.log.config.FlushMode;
 import io.braid.protocol.memory.MemoryShare;
 import java.util.List;
 import java.util.Locale;
@@ -102,14 +101,6 @@ public final class NodeKeys {
             listOf("a list of directories", false, t -> t),
             "./braid-data",
             "The directories that store the logs of the shards. The --data option of braid start sets this key.");
-    public static final ConfigKey<FlushMode> FLUSH = key(
-            "flush",
-            oneOf(FlushMode.class),
-            "replicated",
-            "Determines when a write is acknowledged. With `replicated`, a write is acknowledged once it"
-                    + " is in the page cache of the in-sync replicas. It survives a process crash, and it survives"
-                    + " a power failure if one of those replicas keeps power. With `group`, a write is acknowledged"
-                    + " after an fsync that it shares with concurrent writes, and it survives a power failure.");
     public static final ConfigKey<Integer> LOG_FLUSH_BYTES = key(
             "log.flush.bytes",
             integer(64 << 10, Integer.MAX_VALUE).in("bytes"),
@@ -300,7 +291,6 @@ public final class NodeKeys {
 
     private static final List<ConfigKey<?>> LOG_KEYS = List.of(
             LOG_DIRS,
-            FLUSH,
             LOG_FLUSH_BYTES,
             LOG_FLUSH_INTERVAL_MS,
             LOG_SEGMENT_BYTES,

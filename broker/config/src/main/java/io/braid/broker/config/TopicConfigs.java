@@ -4,6 +4,8 @@ import io.braid.broker.config.ConfigEntry.Synonym;
 import io.braid.image.PrefixRules;
 import io.braid.image.StreamSettings;
 import io.braid.log.compact.TopicCompaction;
+import io.braid.log.config.Durability;
+import io.braid.log.config.FlushMode;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
  * rules. See {@link PrefixRules#settings}.
  */
 public final class TopicConfigs {
+    private static final ConfigKey<Long> BACKGROUND_FLUSH_MS =
+            NodeKeys.LOG_FLUSH_INTERVAL_MS.defaultFrom(NodeKeys.LOG_FLUSH_INTERVAL_MS);
 
     private final ConfigValues node;
 
@@ -154,13 +158,19 @@ public final class TopicConfigs {
                 continue;
             }
             List<Synonym> synonyms = synonyms(key, own, rules, dynamic);
-            if (TopicKeys.LISTED_IF_SET.contains(key) && synonyms.get(0).source() == ConfigSource.DEFAULT) {
+            if (TopicKeys.LISTED_IF_SET.contains(key) && !isSetForTopic(key, synonyms.get(0))) {
                 continue;
             }
             ConfigEntry entry = ConfigEntry.of(key, key.equals(TopicKeys.VIEW_OF), synonyms);
             entries.add(key.brokerKey().isPresent() ? entry : entry.withoutDefault());
         }
         return entries;
+    }
+
+    /** The broker's {@code flush} does not count, because tools would copy it to Kafka with each topic. */
+    private static boolean isSetForTopic(ConfigKey<?> key, Synonym first) {
+        return first.source() != ConfigSource.DEFAULT
+                && !(key.equals(TopicKeys.FLUSH) && first.source() == ConfigSource.STATIC_BROKER);
     }
 
     /** Returns the effective value of one key. */
@@ -174,6 +184,7 @@ public final class TopicConfigs {
         List<String> cleanup = effective(TopicKeys.CLEANUP, overrides, dynamic);
         boolean tiered = effective(TopicKeys.REMOTE_STORAGE_ENABLE, overrides, dynamic);
         ToLongFunction<ConfigKey<Long>> value = key -> effective(key, overrides, dynamic);
+        long flushMessages = flushMessages(overrides, dynamic);
         return new TopicSettings(
                 cleanup.contains("compact"),
                 cleanup.contains("delete"),
@@ -181,7 +192,10 @@ public final class TopicConfigs {
                 Math.max(-1, effective(TopicKeys.RETENTION_BYTES, overrides, dynamic)),
                 effective(TopicKeys.MAX_MESSAGE_BYTES, overrides, dynamic),
                 effective(TopicKeys.MAX_DECOMPRESSED_MESSAGE_BYTES, overrides, dynamic),
-                effective(TopicKeys.MIN_INSYNC_REPLICAS, overrides, dynamic),
+                new Durability(
+                        minInSyncReplicas(overrides, dynamic),
+                        effective(TopicKeys.FLUSH, overrides, dynamic) == FlushMode.GROUP ? 1 : flushMessages),
+                new Durability(0, flushMessages),
                 effective(TopicKeys.TIMESTAMP_TYPE, overrides, dynamic).equals("LogAppendTime"),
                 effective(TopicKeys.TIMESTAMP_BEFORE_MAX_MS, overrides, dynamic),
                 effective(TopicKeys.TIMESTAMP_AFTER_MAX_MS, overrides, dynamic),
@@ -195,6 +209,21 @@ public final class TopicConfigs {
                 effective(TopicKeys.KEY_INDEX, overrides, dynamic) && !overrides.containsKey(TopicKeys.VIEW_OF.name()),
                 schema(RecordPart.KEY, overrides, dynamic),
                 schema(RecordPart.VALUE, overrides, dynamic));
+    }
+
+    private int minInSyncReplicas(Map<String, String> overrides, DynamicConfigs dynamic) {
+        ConfigKey<Integer> key = TopicKeys.MIN_INSYNC_REPLICAS;
+        return synonyms(key, overrides, List.of(), dynamic).get(0).source() == ConfigSource.DEFAULT
+                ? Durability.BY_REPLICAS
+                : effective(key, overrides, dynamic);
+    }
+
+    /** A shard has one timer for all its topics, so a topic with a shorter {@code flush.ms} flushes every write. */
+    private long flushMessages(Map<String, String> overrides, DynamicConfigs dynamic) {
+        long backgroundMs = effective(BACKGROUND_FLUSH_MS, Map.of(), dynamic);
+        return effective(TopicKeys.FLUSH_MS, overrides, dynamic) < backgroundMs
+                ? 1
+                : effective(TopicKeys.FLUSH_MESSAGES, overrides, dynamic);
     }
 
     private TopicSettings.Schema schema(RecordPart part, Map<String, String> overrides, DynamicConfigs dynamic) {

@@ -10,6 +10,7 @@ import static io.braid.broker.config.ConfigType.longInteger;
 import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.setOf;
 
+import io.braid.log.config.FlushMode;
 import io.braid.log.entry.EntryBatch;
 import java.util.List;
 import java.util.Set;
@@ -56,7 +57,23 @@ public final class TopicDefaultKeys {
                     "min.insync.replicas",
                     integer(1, Short.MAX_VALUE).in("replicas"),
                     "1",
-                    "The minimum number of in-sync replicas required to accept a write with acks=all.")
+                    "The minimum number of in-sync replicas required to accept a write with acks=all."
+                            + " Unless you set it, it is 2 for partitions with three or more replicas.")
+            .atRunTime();
+    public static final ConfigKey<FlushMode> FLUSH = key(
+            "flush",
+            oneOf(FlushMode.class),
+            "group",
+            "Determines when a write with acks=all is acknowledged. With `group`, the in-sync replicas first"
+                    + " fsync it together with concurrent writes, so it survives a power failure. With `replicated`,"
+                    + " they only need it in their page caches, so it survives a power failure only if one of them"
+                    + " keeps power.");
+    static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = key(
+                    "log.flush.interval.messages",
+                    longInteger(1, Long.MAX_VALUE).in("records"),
+                    FOREVER,
+                    "The maximum number of records between two fsyncs. The write that reaches it waits for the fsync,"
+                            + " even with acks=1 or flush=replicated.")
             .atRunTime();
     public static final ConfigKey<List<String>> LOG_CLEANUP_POLICY = key(
                     "log.cleanup.policy",
@@ -133,7 +150,6 @@ public final class TopicDefaultKeys {
             "Batches that are recompressed because of compression.type use the codec's default level.";
     static final String SHARED_LOG =
             "Topics have no dedicated files. Their records are stored in the logs of their shards.";
-    static final String NODE_FLUSH = "Flushing is configured per node with the key `flush`.";
     static final String SET_PER_POOL =
             "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter"
                     + " --unclean-election to change that setting, or braid shards elect --unclean for a single"
@@ -182,12 +198,6 @@ public final class TopicDefaultKeys {
             "false",
             "Whether segment files are preallocated.",
             "Segments are always preallocated.");
-    static final ConfigKey<Long> LOG_FLUSH_INTERVAL_MESSAGES = ignored(
-            "log.flush.interval.messages",
-            longInteger(1, Long.MAX_VALUE).in("records"),
-            FOREVER,
-            "The number of records between two fsyncs.",
-            NODE_FLUSH);
 
     private TopicDefaultKeys() {}
 

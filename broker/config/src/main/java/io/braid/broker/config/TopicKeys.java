@@ -14,6 +14,7 @@ import static io.braid.broker.config.ConfigType.text;
 import io.braid.image.RetentionPause;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
+import io.braid.log.config.FlushMode;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.List;
 import java.util.Set;
@@ -74,10 +75,18 @@ public final class TopicKeys {
             "The maximum size of a record in a compressed batch, after decompression. A producer that"
                     + " exceeds it receives INVALID_RECORD.");
     public static final ConfigKey<Integer> MIN_INSYNC_REPLICAS = key(
-                    "min.insync.replicas",
-                    integer(1, Short.MAX_VALUE),
-                    "The minimum number of in-sync replicas required to accept a write with acks=all.")
+                    "min.insync.replicas", integer(1, Short.MAX_VALUE), TopicDefaultKeys.MIN_INSYNC_REPLICAS.doc())
             .defaultFrom(TopicDefaultKeys.MIN_INSYNC_REPLICAS);
+    public static final ConfigKey<FlushMode> FLUSH = TopicDefaultKeys.FLUSH.overriddenBy(
+            "flush", TopicDefaultKeys.FLUSH.doc() + " It is listed only where it is set.");
+    static final ConfigKey<Long> FLUSH_MESSAGES = TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES.overriddenBy(
+            "flush.messages", TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES.doc());
+    static final ConfigKey<Long> FLUSH_MS = key(
+            "flush.ms",
+            longInteger(0, Long.MAX_VALUE).in("ms"),
+            "9223372036854775807",
+            "The maximum time that a record waits for an fsync. A value below the broker's log.flush.interval.ms"
+                    + " has the effect of flush.messages=1.");
     public static final ConfigKey<String> COMPRESSION = TopicDefaultKeys.COMPRESSION_TYPE.overriddenBy(
             "compression.type",
             "The compression codec of stored batches. With `producer`, each batch is stored as it was"
@@ -208,13 +217,14 @@ public final class TopicKeys {
 
     /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
     static final List<ConfigKey<?>> LISTED_IF_SET =
-            concat(STREAM_KEYS, READ_BY_KEY_KEYS, SCHEMA_KEYS, List.of(RETENTION_PAUSED));
+            concat(STREAM_KEYS, READ_BY_KEY_KEYS, SCHEMA_KEYS, List.of(RETENTION_PAUSED, FLUSH));
 
     /** The keys that Kafka 4.3 rejects: Braid's own, and those of later Kafka releases. */
     public static final Set<String> UNKNOWN_TO_KAFKA = Stream.concat(
                     concat(VIEW_KEYS, STREAM_KEYS, READ_BY_KEY_KEYS, SCHEMA_KEYS).stream()
                             .map(ConfigKey::name),
                     Stream.of(
+                            FLUSH.name(),
                             MAX_DECOMPRESSED_MESSAGE_BYTES.name(),
                             "remote.copy.lag.ms",
                             "remote.copy.lag.bytes",
@@ -240,6 +250,9 @@ public final class TopicKeys {
                     MAX_MESSAGE_BYTES,
                     MAX_DECOMPRESSED_MESSAGE_BYTES,
                     MIN_INSYNC_REPLICAS,
+                    FLUSH,
+                    FLUSH_MESSAGES,
+                    FLUSH_MS,
                     COMPRESSION,
                     TIMESTAMP_TYPE,
                     TIMESTAMP_BEFORE_MAX_MS,
@@ -276,13 +289,6 @@ public final class TopicKeys {
                     like("index.interval.bytes", TopicDefaultKeys.LOG_INDEX_INTERVAL_BYTES),
                     like("file.delete.delay.ms", TopicDefaultKeys.LOG_SEGMENT_DELETE_DELAY_MS),
                     like("preallocate", TopicDefaultKeys.LOG_PREALLOCATE),
-                    like("flush.messages", TopicDefaultKeys.LOG_FLUSH_INTERVAL_MESSAGES),
-                    key(
-                                    "flush.ms",
-                                    longInteger(0, Long.MAX_VALUE).in("ms"),
-                                    "9223372036854775807",
-                                    "The time between two fsyncs.")
-                            .ignored(TopicDefaultKeys.NODE_FLUSH),
                     key("remote.log.copy.disable", bool(), "false", "Whether copying to remote storage is disabled.")
                             .ignored("With an object store, the records of all topics are archived."),
                     key(

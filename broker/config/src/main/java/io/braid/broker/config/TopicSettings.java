@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import io.braid.log.compact.TopicCompaction;
+import io.braid.log.config.Durability;
 import java.util.Optional;
 
 /**
@@ -10,6 +11,8 @@ import java.util.Optional;
  * @param delete whether cleanup.policy contains delete; if not, neither retention limit applies
  * @param retentionMs the time limit, or -1 for none
  * @param retentionBytes the size limit per partition, or -1 for none
+ * @param acksAll the conditions for a write with acks=all
+ * @param acksLeader the conditions for a write with acks=0 or acks=1
  * @param logAppendTime whether the broker sets the timestamps
  * @param timestampBeforeMaxMs how far a timestamp may be in the past
  * @param timestampAfterMaxMs how far a timestamp may be in the future
@@ -29,7 +32,8 @@ public record TopicSettings(
         long retentionBytes,
         int maxMessageBytes,
         int maxDecompressedMessageBytes,
-        int minInsyncReplicas,
+        Durability acksAll,
+        Durability acksLeader,
         boolean logAppendTime,
         long timestampBeforeMaxMs,
         long timestampAfterMaxMs,

@@ -6,6 +6,7 @@ import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
@@ -21,9 +22,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A {@link CoordinatorLog} backed by this broker's shards. Thread-safe.
  *
- * @param minInSyncReplicas returns the topic's current setting
+ * @param durability returns the topic's current conditions for a write
  * @param readers threads that may block on disk I/O
  */
 public record ShardCoordinatorLog(
@@ -39,7 +40,7 @@ public record ShardCoordinatorLog(
         TopicImage topic,
         int partition,
         Supplier<TopicImage> current,
-        ToIntFunction<TopicImage> minInSyncReplicas,
+        Function<TopicImage, Durability> durability,
         Executor readers)
         implements CoordinatorLog {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCoordinatorLog.class);
@@ -77,8 +78,8 @@ public record ShardCoordinatorLog(
     @Override
     public void append(ByteBuffer batch, AppendCallback done) {
         int records = BatchHeader.count(batch, batch.position());
-        PartitionAppend append = new PartitionAppend(
-                topic.id(), partition, batch, minInSyncReplicas.applyAsInt(current.get()), NO_APPEND_TIME);
+        PartitionAppend append =
+                new PartitionAppend(topic.id(), partition, batch, durability.apply(current.get()), NO_APPEND_TIME);
         shards.appendInternal(
                 shardId(),
                 new AppendTask(List.of(append), true, shards.runtime().steadyMs() + COMMIT_TIMEOUT_MS, () -> {

@@ -372,12 +372,6 @@ public final class HealthChecks {
         }
 
         void coordinators() {
-            if (meters.sum(Metric.TRANSACTION_SHORTFALL) > 0) {
-                report(
-                        Alert.COMMITS_UNDER_REPLICATED,
-                        "commits of transactions require fewer in-sync replicas than their records, so lost disks can abort an acknowledged transaction",
-                        "give __transaction_state the highest min.insync.replicas of your transactional topics, and at least as many replicas");
-            }
             double unloaded = meters.sum(Metric.COORDINATOR_UNLOADED);
             if (unloaded > 0) {
                 report(

@@ -521,11 +521,6 @@ public enum Metric {
             "s",
             "The age of the oldest transaction that this broker coordinates, or 0 if there is none. A"
                     + " transaction lasts until every shard has ended it."),
-    TRANSACTION_SHORTFALL(
-            "braid.transaction.commit.replica.shortfall",
-            Kind.GAUGE,
-            "replicas",
-            "How many more in-sync replicas a topic with transactions in the last hour requires than their commits do."),
     TRANSACTION_TIMEOUTS(
             "braid.transactions.timed.out",
             Kind.COUNTER,

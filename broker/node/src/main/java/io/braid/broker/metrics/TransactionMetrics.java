@@ -3,7 +3,6 @@ package io.braid.broker.metrics;
 import io.braid.broker.transaction.coordinator.TransactionEvents;
 import io.micrometer.core.instrument.Counter;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntSupplier;
 
 /** Metrics for the transactions that this broker coordinates. Thread-safe. */
 public final class TransactionMetrics implements TransactionEvents {
@@ -11,10 +10,8 @@ public final class TransactionMetrics implements TransactionEvents {
 
     private final Counter timeouts;
     private final AtomicLong oldestMs = new AtomicLong();
-    private volatile IntSupplier shortfall = () -> 0;
 
     TransactionMetrics(Meters meters) {
-        meters.gauge(Metric.TRANSACTION_SHORTFALL, () -> shortfall.getAsInt());
         timeouts = meters.counter(Metric.TRANSACTION_TIMEOUTS);
         meters.gauge(Metric.TRANSACTION_AGE, () -> oldestMs.get() / MS_PER_SECOND);
     }
@@ -31,8 +28,4 @@ public final class TransactionMetrics implements TransactionEvents {
 
     @Override
     public void loaded(long records, long millis) {}
-
-    public void bindShortfall(IntSupplier replicas) {
-        shortfall = replicas;
-    }
 }

@@ -159,7 +159,6 @@ class HealthChecksTest {
             case "BraidShardsRecovering" -> meters.gauge(Metric.SHARDS_RECOVERING, () -> 1);
             case "BraidKeyIndexFails" -> meters.gauge(Metric.KEY_INDEX_FAILING, () -> 1);
             case "BraidElectedWithoutLog" -> meters.bind(Metric.MISSING_LOG_ELECTIONS, () -> 1);
-            case "BraidCommitsUnderReplicated" -> new TransactionMetrics(meters).bindShortfall(() -> 1);
             case "BraidShardDefect" -> meters.counter(Metric.SHARD_DEFECTS, () -> 1);
             case "BraidStateRebuilt" -> meters.counter(Metric.STATE_REBUILDS, () -> 1);
             case "BraidCoordinatorMemoryLow" -> use(Metric.COORDINATOR_STATE, 71, Metric.COORDINATOR_BUDGET);

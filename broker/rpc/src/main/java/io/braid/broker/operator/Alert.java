@@ -32,7 +32,6 @@ public enum Alert {
     SHARDS_RECOVERING("BraidShardsRecovering", false),
     STATE_REBUILT("BraidStateRebuilt", false),
     ELECTED_WITHOUT_LOG("BraidElectedWithoutLog", false),
-    COMMITS_UNDER_REPLICATED("BraidCommitsUnderReplicated", false),
     SHARD_DEFECT("BraidShardDefect", false),
     KEY_INDEX_FAILS("BraidKeyIndexFails", true),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),

@@ -5,6 +5,7 @@ import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.quorum.message.QuorumInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 
 /** Decides whether a broker can be stopped without affecting availability. Pure. */
 public final class RestartCheck {
@@ -41,14 +42,17 @@ public final class RestartCheck {
     /**
      * Returns the reasons why the broker cannot be stopped now, or an empty list if it can.
      *
-     * @param minInSync returns min.insync.replicas of a topic
+     * @param durability returns a topic's conditions for acks=all
      * @param quorum the state of the quorum, or empty if no controller responds
      */
     public static List<Reason> reasons(
-            ClusterImage image, int brokerId, ToIntFunction<TopicImage> minInSync, Optional<QuorumInfo> quorum) {
+            ClusterImage image,
+            int brokerId,
+            Function<TopicImage, Durability> durability,
+            Optional<QuorumInfo> quorum) {
         RestartCheck check = new RestartCheck(image, brokerId);
         check.broker();
-        check.shards(check.minInSyncOfPools(minInSync));
+        check.shards(check.minInSyncOfPools(durability));
         check.quorum(quorum);
         return List.copyOf(check.reasons);
     }
@@ -63,15 +67,15 @@ public final class RestartCheck {
     }
 
     /** Returns the highest min.insync.replicas among the topics of each pool. */
-    private Map<Integer, Integer> minInSyncOfPools(ToIntFunction<TopicImage> minInSync) {
-        Map<Integer, Integer> greatest = new HashMap<>();
+    private Map<Integer, Durability> minInSyncOfPools(Function<TopicImage, Durability> durability) {
+        Map<Integer, Durability> greatest = new HashMap<>();
         Consumer<TopicImage> add = topic -> {
             if (topic.isQueueState()) {
                 return; // It spans all pools, but has state only for their other topics.
             }
-            int min = minInSync.applyAsInt(topic);
-            topic.poolIds().forEach(pool -> greatest.merge(pool, min, Math::max));
-            topic.relocations().forEachShard(id -> greatest.merge(ShardImage.poolId(id), min, Math::max));
+            Durability min = durability.apply(topic);
+            topic.poolIds().forEach(pool -> greatest.merge(pool, min, Durability::and));
+            topic.relocations().forEachShard(id -> greatest.merge(ShardImage.poolId(id), min, Durability::and));
         };
         String key = TopicKeys.MIN_INSYNC_REPLICAS.name();
         if (image.prefixRules().outermostPrefixes(rule -> rule.containsKey(key)).isEmpty()) {
@@ -82,20 +86,21 @@ public final class RestartCheck {
         return greatest;
     }
 
-    private void shards(Map<Integer, Integer> minInSync) {
+    private void shards(Map<Integer, Durability> minInSync) {
         List<Integer> under = new ArrayList<>();
         List<Integer> incomplete = new ArrayList<>();
         List<Integer> moving = new ArrayList<>();
         for (ShardImage shard : image.shards()) {
             // A pool whose topics are all deleted has no data to lose.
-            Integer wanted = minInSync.get(shard.poolId());
+            Durability wanted = minInSync.get(shard.poolId());
             if (!shard.replicas().contains(brokerId) || wanted == null) {
                 continue;
             }
             long left = shard.isr().stream()
                     .filter(id -> id != brokerId && runs(id))
                     .count();
-            if (shard.isr().contains(brokerId) && left < Math.max(1, wanted)) {
+            if (shard.isr().contains(brokerId)
+                    && left < wanted.inSyncOf(shard.settledReplicas().size())) {
                 under.add(shard.id());
             }
             if (!shard.isr().containsAll(shard.settledReplicas())) {

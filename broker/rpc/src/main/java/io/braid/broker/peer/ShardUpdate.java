@@ -1,5 +1,6 @@
 package io.braid.broker.peer;
 
+import io.braid.log.config.FlushMode;
 import io.braid.log.table.EpochEndLsn;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param firstLsn the LSN of the first entry
  * @param endLsn the LSN after the last entry
  * @param entries the headers and payloads in the log's storage format; may be empty
+ * @param flush whether the follower must fsync the entries before it acknowledges them; empty if the leader does not say
  */
 public record ShardUpdate(
         int shardId,
@@ -32,14 +34,19 @@ public record ShardUpdate(
         Optional<EpochEndLsn> divergence,
         long firstLsn,
         long endLsn,
-        FetchedRecords entries) {
+        FetchedRecords entries,
+        Optional<FlushMode> flush) {
     private static final int HAS_DIVERGENCE = 1;
+    private static final int HAS_FLUSH = 2;
+    private static final int FLUSH_GROUP = 4;
 
     void write(ByteWriter out) {
         out.writeVarint(shardId);
         out.writeVarint(attempt);
         out.writeSigned(error.code());
-        out.writeByte(divergence.isPresent() ? HAS_DIVERGENCE : 0);
+        out.writeByte((divergence.isPresent() ? HAS_DIVERGENCE : 0)
+                | (flush.isPresent() ? HAS_FLUSH : 0)
+                | (flush.orElse(null) == FlushMode.GROUP ? FLUSH_GROUP : 0));
         out.writeSigned(leaderId);
         out.writeSigned(leaderEpoch);
         out.writeVarlong(commitLsn);
@@ -57,7 +64,9 @@ public record ShardUpdate(
         int shardId = in.readVarint();
         int attempt = in.readVarint();
         Errors error = Errors.forCode((short) in.readSigned());
-        boolean diverges = (in.readByte() & HAS_DIVERGENCE) != 0;
+        int flags = in.readByte();
+        boolean diverges = (flags & HAS_DIVERGENCE) != 0;
+        FlushMode flush = (flags & FLUSH_GROUP) != 0 ? FlushMode.GROUP : FlushMode.REPLICATED;
         int leaderId = in.readSignedInt();
         int leaderEpoch = in.readSignedInt();
         long commitLsn = in.readVarlong();
@@ -78,6 +87,7 @@ public record ShardUpdate(
                 divergence,
                 firstLsn,
                 endLsn,
-                entries);
+                entries,
+                (flags & HAS_FLUSH) != 0 ? Optional.of(flush) : Optional.empty());
     }
 }

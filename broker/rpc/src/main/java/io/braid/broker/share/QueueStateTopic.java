@@ -1,11 +1,9 @@
 package io.braid.broker.share;
 
-import io.braid.broker.config.TopicKeys;
 import io.braid.broker.handler.InternalTopicCreator;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
-import io.braid.image.ClusterImage;
 import io.braid.image.Placement;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -63,19 +61,5 @@ public final class QueueStateTopic {
             }
         }
         return -1;
-    }
-
-    /**
-     * Returns how many in-sync replicas a write to a state partition requires. With three or more replicas it requires at least
-     * two, as in Kafka, unless the topic itself has the setting. It never requires more replicas than the shard has.
-     *
-     * @param configured the topic's effective {@code min.insync.replicas}
-     */
-    public static int minInSyncReplicas(ClusterImage image, TopicImage stateTopic, int shardId, int configured) {
-        int replicas = image.shard(shardId)
-                .map(shard -> shard.settledReplicas().size())
-                .orElse(configured);
-        boolean overridden = stateTopic.configs().containsKey(TopicKeys.MIN_INSYNC_REPLICAS.name());
-        return Math.min(replicas, overridden || replicas <= 2 ? configured : Math.max(configured, 2));
     }
 }

@@ -9,6 +9,7 @@ import io.braid.controller.NewTopic;
 import io.braid.controller.PoolPolicy;
 import io.braid.image.BrokerImage;
 import io.braid.image.ShardImage;
+import io.braid.log.config.Durability;
 import io.braid.quorum.message.QuorumInfo;
 import io.braid.quorum.message.QuorumInfo.VoterInfo;
 import java.util.List;
@@ -54,7 +55,8 @@ class RestartCheckTest {
     }
 
     private List<String> kinds(int broker) {
-        return RestartCheck.reasons(controller.image(), broker, topic -> minInSync, quorum).stream()
+        return RestartCheck.reasons(controller.image(), broker, topic -> Durability.replicated(minInSync), quorum)
+                .stream()
                 .map(RestartCheck.Reason::kind)
                 .toList();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.peer.ReplicaFetchRequest.Follower;
 import io.braid.broker.peer.ReplicaFetchRequest.Position;
+import io.braid.log.config.FlushMode;
 import io.braid.log.copy.SnapshotFile;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.table.EpochEndLsn;
@@ -162,7 +163,8 @@ class ReplicationMessageTest {
     }
 
     private static ShardUpdate updates(int shard, Optional<EpochEndLsn> divergence, FetchedRecords entries) {
-        return new ShardUpdate(shard, 2, Errors.NONE, 1, 9, 10, 0, divergence, 10, 20, entries);
+        return new ShardUpdate(
+                shard, 2, Errors.NONE, 1, 9, 10, 0, divergence, 10, 20, entries, Optional.of(FlushMode.GROUP));
     }
 
     private static FetchedRecords.Part part(byte[] bytes) {

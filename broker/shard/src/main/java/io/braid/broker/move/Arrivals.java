@@ -107,7 +107,7 @@ final class Arrivals {
             return;
         }
         PartitionCopy copy = new PartitionCopy(
-                        key.topicId(), key.storedAs(), batches, environment.minInSyncReplicas(key.topicId()))
+                        key.topicId(), key.storedAs(), batches, environment.durability(key.topicId()))
                 .moved(chunk.mirroredEnd(), chunk.leaderEpoch())
                 .logStart(chunk.logStartOffset())
                 .skipTo(chunk.endOffset());

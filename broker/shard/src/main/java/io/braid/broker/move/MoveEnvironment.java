@@ -4,6 +4,7 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
+import io.braid.log.config.Durability;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
@@ -29,7 +30,8 @@ public interface MoveEnvironment {
     /** Sends a request to the leader of its shard, which may be this broker. */
     CompletableFuture<MoveResponse> send(MoveRequest request);
 
-    int minInSyncReplicas(Uuid topicId);
+    /** Returns a topic's conditions for a write with acks=all. */
+    Durability durability(Uuid topicId);
 
     /**
      * Reserves memory and bandwidth for one chunk, or returns empty if the move must wait.

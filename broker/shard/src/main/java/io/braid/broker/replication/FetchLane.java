@@ -458,7 +458,8 @@ final class FetchLane {
                 updates.startLsn(),
                 updates.endLsn(),
                 updates.divergence(),
-                new EntryRun(updates.firstLsn(), updates.endLsn(), updates.entries()));
+                new EntryRun(updates.firstLsn(), updates.endLsn(), updates.entries()),
+                updates.flush());
         Consumer<FollowerPosition> next = position -> {
             frame.userDone();
             loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying));

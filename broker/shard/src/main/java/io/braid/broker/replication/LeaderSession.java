@@ -292,7 +292,8 @@ final class LeaderSession {
                 response.divergence(),
                 response.entries().firstLsn(),
                 response.entries().endLsn(),
-                response.entries().entries()));
+                response.entries().entries(),
+                response.flush()));
     }
 
     private void onCommitsDue() {
@@ -384,7 +385,8 @@ final class LeaderSession {
                 Optional.empty(),
                 shard.nextLsn,
                 shard.nextLsn,
-                FetchedRecords.EMPTY);
+                FetchedRecords.EMPTY,
+                Optional.empty());
     }
 
     private void armTimer() {

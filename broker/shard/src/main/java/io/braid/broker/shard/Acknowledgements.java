@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The pending responses of a shard: requests that arrived in the current {@link ShardThread#poll}, and requests that
- * wait for an LSN to be committed or to be as durable as the {@code flush} setting requires. Each task completes
+ * wait for an LSN to be committed or flushed. Each task completes
  * exactly once.
  *
  * <p>Owned by the shard thread, which also completes the tasks.
@@ -54,7 +54,7 @@ final class Acknowledgements {
         long lsn = task.ackLsn();
         if (task.waitForCommit() && lsn > replica.commitLsn()) {
             park(task, lsn, forCommit);
-        } else if (lsn > replica.ownLsn()) {
+        } else if (!task.waitForCommit() && lsn > replica.ownLsn() && task.flushes()) {
             park(task, lsn, forDisk);
         } else {
             task.onDone().run();

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Owned by the shard thread from submission until {@code onDone} has run.
  *
  * @param waitForCommit true for acks=all, which completes when every batch is committed; otherwise the task
- *     completes when the batches are appended, and flushed if the flush mode requires it
+ *     completes when the batches are appended, and flushed if their topics require it
  * @param deadlineMs the {@link NodeRuntime#steadyMs} time at which the task fails with REQUEST_TIMED_OUT
  * @param writer the producer of the transactional batches, if there are any
  * @param keyLookup present if the task is a single batch with acks=all and a condition on its key
@@ -45,6 +45,11 @@ public record AppendTask(
             bytes += appends.get(i).batch().remaining();
         }
         return bytes;
+    }
+
+    /** Returns whether any batch may need an fsync. */
+    boolean flushes() {
+        return appends.stream().anyMatch(append -> append.durability().flushes());
     }
 
     /** Fails each batch that has not failed already. */

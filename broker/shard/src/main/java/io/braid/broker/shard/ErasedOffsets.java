@@ -21,7 +21,7 @@ record ErasedOffsets(ErasureIndex erasures, SharedLog log, ShardReplica replica)
                     BatchHeader.maxTimestamp(append.batch(), append.batch().position());
             ByteBuffer empty = ByteBuffer.allocate(BatchHeader.SIZE);
             BatchHeader.write(empty, 0, BatchHeader.SIZE, 0, 0, lost - 1, -1, timestampMs, 0);
-            replica.appendToEach(new int[] {row}, empty, nowMs);
+            replica.appendToEach(new int[] {row}, empty, false, nowMs);
         }
     }
 }

@@ -56,7 +56,8 @@ final class FlushThread implements Runnable {
 
     private static void flush(ShardHost host) {
         try {
-            host.flushed(host.log().flusher().flush());
+            host.log().flusher().flush();
+            host.flushed();
         } catch (IOException | RuntimeException e) {
             host.flushFailed(e);
         }

@@ -1,13 +1,12 @@
 package io.braid.broker.shard;
 
-import io.braid.log.config.FlushMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Requests fsyncs of a shard's log if {@code flush=group}, and otherwise only on demand. One request is in flight at
- * a time, and another follows if more was appended meanwhile. Owned by the shard thread.
+ * Requests fsyncs of a shard's log for the entries that need them, and on demand. One request is in flight at a
+ * time, and another follows if such entries were appended meanwhile. Owned by the shard thread.
  */
 final class GroupFlush extends ShardComponent {
 
@@ -19,9 +18,9 @@ final class GroupFlush extends ShardComponent {
         super(host);
     }
 
-    /** Requests an fsync after an append. */
+    /** Requests an fsync if one is needed. A follower must call this before it reports its position. */
     void request() {
-        if ((context.config().flush() == FlushMode.GROUP || !awaitingNext.isEmpty()) && !requested && !host.offline()) {
+        if (!requested && !host.offline() && (replica.awaitsFlush() || !awaitingNext.isEmpty())) {
             requested = true;
             if (!awaitingNext.isEmpty()) {
                 awaitingCurrent.addAll(awaitingNext);
@@ -31,7 +30,7 @@ final class GroupFlush extends ShardComponent {
         }
     }
 
-    /** Requests an fsync of all current entries in any mode. The future may never complete if the shard goes offline. */
+    /** Requests an fsync of all current entries. The future may never complete if the shard goes offline. */
     CompletableFuture<Void> flushed() {
         if (log.flushedLsn() >= log.nextLsn()) {
             return CompletableFuture.completedFuture(null);
@@ -42,20 +41,11 @@ final class GroupFlush extends ShardComponent {
         return done;
     }
 
-    /** Requests an fsync if the log has unflushed entries. */
-    void requestIfBehind() {
-        if (context.config().flush() == FlushMode.GROUP && log.nextLsn() > log.flushedLsn()) {
-            request();
-        }
-    }
-
-    /** Called when the log is durable below {@code lsn}. */
-    void onFlushed(long lsn) {
+    /** Called when the requested fsync has completed. */
+    void onFlushed() {
         awaitingCurrent.forEach(done -> done.complete(null));
         awaitingCurrent.clear();
         requested = false;
-        if (!host.offline() && (log.nextLsn() > lsn || !awaitingNext.isEmpty())) {
-            request();
-        }
+        request();
     }
 }

@@ -10,6 +10,7 @@ import io.braid.broker.transaction.TransactionalShards;
 import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.log.read.PartitionProducers;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -137,13 +138,13 @@ public class ResolvedPartition {
     }
 
     /** Creates the append of a producer's batch. */
-    public final PartitionAppend newAppend(ByteBuffer batch, int minInSyncReplicas, long logAppendTimeMs) {
-        return new PartitionAppend(topicId, storedAs(), batch, minInSyncReplicas, logAppendTimeMs);
+    public final PartitionAppend newAppend(ByteBuffer batch, Durability durability, long logAppendTimeMs) {
+        return new PartitionAppend(topicId, storedAs(), batch, durability, logAppendTimeMs);
     }
 
     /** Creates the append of batches that keep their offsets. */
-    public final PartitionCopy newCopy(CopiedBatches batches, int minInSyncReplicas) {
-        return new PartitionCopy(topicId, storedAs(), batches, minInSyncReplicas);
+    public final PartitionCopy newCopy(CopiedBatches batches, Durability durability) {
+        return new PartitionCopy(topicId, storedAs(), batches, durability);
     }
 
     /** See {@link Shards#moveLogStart}. */

@@ -144,7 +144,7 @@ final class ShardAppends extends ShardComponent {
                     (int) (replica.appendedBatches() - countBefore),
                     replica.appendedRecords() - recordsBefore,
                     replica.appendedBytes() - bytesBefore);
-        } else if (failure == null && replica.nextLsn() > lsnBefore) {
+        } else if (replica.nextLsn() > lsnBefore) {
             host.onControlEntry();
         }
         if (failure != null) {

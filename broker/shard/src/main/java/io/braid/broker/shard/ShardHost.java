@@ -13,7 +13,6 @@ import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ClusterImage;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionScan;
-import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LostEntries;
@@ -324,7 +323,7 @@ final class ShardHost {
         } else {
             followers.serveWaiting();
         }
-        flush.requestIfBehind();
+        flush.request();
         markDirty();
     }
 
@@ -491,7 +490,7 @@ final class ShardHost {
     }
 
     private boolean canPollInline() {
-        return !dirty && !offline && context.config().flush() != FlushMode.GROUP;
+        return !dirty && !offline;
     }
 
     private boolean writeHere(int batches, long bytes, Runnable stage, long nowMs) {
@@ -608,7 +607,7 @@ final class ShardHost {
     /** Called when entries from the leader may have been appended or committed. */
     void onReplicated() {
         withdrawal.onAppended();
-        flush.requestIfBehind();
+        flush.request();
         markDirty();
     }
 
@@ -618,9 +617,9 @@ final class ShardHost {
         inSync.withdraw(nowMs);
     }
 
-    /** Reports that the log is durable below {@code lsn}. Called on the flush thread. */
-    void flushed(long lsn) {
-        submit(nowMs -> onFlushed(lsn));
+    /** Reports that the requested fsync has completed. Called on the flush thread. */
+    void flushed() {
+        submit(nowMs -> onFlushed());
     }
 
     /** Takes the shard offline after a failed fsync, which leaves the disk state unknown. Flush thread. */
@@ -628,8 +627,8 @@ final class ShardHost {
         thread.submitBlocking(nowMs -> goOffline(e));
     }
 
-    private void onFlushed(long lsn) {
-        flush.onFlushed(lsn);
+    private void onFlushed() {
+        flush.onFlushed();
         if (offline) {
             return;
         }

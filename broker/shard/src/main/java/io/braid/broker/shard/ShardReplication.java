@@ -67,7 +67,8 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
                 0,
                 0,
                 Optional.empty(),
-                EntryRun.empty(fetch.fetchLsn()));
+                EntryRun.empty(fetch.fetchLsn()),
+                Optional.empty());
     }
 
     /**

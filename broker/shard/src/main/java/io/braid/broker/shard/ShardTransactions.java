@@ -3,27 +3,28 @@ package io.braid.broker.shard;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.TransactionalShards;
+import io.braid.log.config.Durability;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Gives the transaction coordinator access to the shards that this broker leads. Thread-safe. */
 public final class ShardTransactions implements TransactionalShards {
     private final OpenShards open;
-    private final ToIntFunction<Uuid> minInSyncReplicas;
+    private final Function<Uuid, Durability> durability;
 
     /**
      * Creates the adapter.
      *
-     * @param minInSyncReplicas returns the current setting of a topic; must be cheap
+     * @param durability returns a topic's current conditions for acks=all; must be cheap
      */
-    public ShardTransactions(Shards shards, ToIntFunction<Uuid> minInSyncReplicas) {
+    public ShardTransactions(Shards shards, Function<Uuid, Durability> durability) {
         this.open = shards.open();
-        this.minInSyncReplicas = minInSyncReplicas;
+        this.durability = durability;
     }
 
     @Override
@@ -34,7 +35,7 @@ public final class ShardTransactions implements TransactionalShards {
                 response,
                 (host, respond, nowMs) -> host.afterLoading(
                         rows -> host.transactions().addRows(rows, end.producerId()),
-                        laterMs -> host.transactions().end(leaderEpoch, end, minInSyncReplicas, laterMs, respond),
+                        laterMs -> host.transactions().end(leaderEpoch, end, durability, laterMs, respond),
                         nowMs));
     }
 
@@ -50,7 +51,7 @@ public final class ShardTransactions implements TransactionalShards {
                                 one.topicId().getLeastSignificantBits(),
                                 one.partition(),
                                 end.producerId())),
-                        laterMs -> host.transactions().endIn(partitions, end, minInSyncReplicas, laterMs, respond),
+                        laterMs -> host.transactions().endIn(partitions, end, durability, laterMs, respond),
                         nowMs));
     }
 

@@ -11,6 +11,7 @@ import io.braid.controller.CommandResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.StreamState;
 import io.braid.log.table.TableReader;
@@ -142,7 +143,12 @@ public final class StreamExpiry implements Component {
                 StreamState state = partition == null ? StreamState.NONE : partition.stream();
                 StreamCheck check = StreamCheck.of(StreamChange.QUERY, image, topic, runtime::wallMs);
                 if (reader == null || check.isExpired(state) || check.renews(state)) {
-                    queries.add(new PartitionAppend(topic.id(), topic.storedAs(0), PartitionAppend.noBatch(), 1, -1)
+                    queries.add(new PartitionAppend(
+                                    topic.id(),
+                                    topic.storedAs(0),
+                                    PartitionAppend.noBatch(),
+                                    Durability.replicated(1),
+                                    -1)
                             .checkedBy(check)
                             .fencedBy(MetadataFence.of(image, shardId, metadata::image)));
                 }

@@ -4,6 +4,7 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.OpenPartition;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.log.config.Durability;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TransactionTable;
@@ -19,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
@@ -120,7 +121,7 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
     void end(
             int leaderEpoch,
             TransactionEnd end,
-            ToIntFunction<Uuid> minInSyncReplicas,
+            Function<Uuid, Durability> durability,
             long nowMs,
             Consumer<Errors> response) {
         int epoch = host.leaderEpoch();
@@ -132,7 +133,7 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
             host.moves()
                     .deferEnd(
                             end.producerId(),
-                            laterMs -> end(leaderEpoch, end, minInSyncReplicas, laterMs, response),
+                            laterMs -> end(leaderEpoch, end, durability, laterMs, response),
                             response,
                             nowMs);
         } else if (!joins.onEnd(end)) {
@@ -147,7 +148,7 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
                     rows.addInt(row);
                 }
             });
-            append(rows, end, minInSyncReplicas, nowMs, response);
+            append(rows, end, durability, nowMs, response);
         }
     }
 
@@ -161,7 +162,7 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
     void endIn(
             List<OpenPartition> partitions,
             TransactionEnd end,
-            ToIntFunction<Uuid> minInSyncReplicas,
+            Function<Uuid, Durability> durability,
             long nowMs,
             Consumer<Errors> response) {
         if (host.leaderEpoch() < 0
@@ -182,18 +183,18 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
                 rows.addInt(row);
             }
         }
-        append(rows, end, minInSyncReplicas, nowMs, response);
+        append(rows, end, durability, nowMs, response);
     }
 
     /**
      * Appends the markers and responds once they and all earlier entries are committed, because an earlier marker may
-     * still be uncommitted. A marker must be as durable as the transaction's records, so it needs as many in-sync
-     * replicas as their topics require for acks=all. Otherwise the sender receives an error and retries.
+     * still be uncommitted. A marker must be as durable as the transaction's records, so it needs the in-sync
+     * replicas and the fsync that their topics require for acks=all. Otherwise the sender receives an error and retries.
      */
     private void append(
             IntArrayList partitionRows,
             TransactionEnd end,
-            ToIntFunction<Uuid> minInSyncReplicas,
+            Function<Uuid, Durability> durability,
             long nowMs,
             Consumer<Errors> response) {
         if (host.offline()) {
@@ -204,24 +205,26 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
         Arrays.sort(rows);
         Set<Uuid> topics = topicsOf(rows);
         topics.addAll(unsafeEnds.getOrDefault(end.producerId(), Set.of()));
-        if (!hasEnoughInSync(topics, minInSyncReplicas)) {
+        Durability required = strictest(topics, durability);
+        if (!replica.hasEnoughInSync(required)) {
             response.accept(Errors.NOT_ENOUGH_REPLICAS);
             return;
         }
         if (rows.length > 0
-                && host.appendControl(() -> appendMarkers(rows, end, nowMs)).isPresent()) {
+                && host.appendControl(() -> appendMarkers(rows, end, required.flushes(), nowMs))
+                        .isPresent()) {
             response.accept(Errors.KAFKA_STORAGE_ERROR);
             return;
         }
         unsafeEnds.put(end.producerId(), topics);
         host.whenCommitted(
-                log.nextLsn(), error -> response.accept(outcome(error, end.producerId(), topics, minInSyncReplicas)));
+                log.nextLsn(), error -> response.accept(outcome(error, end.producerId(), topics, durability)));
     }
 
-    private void appendMarkers(int[] rows, TransactionEnd end, long nowMs) throws IOException {
+    private void appendMarkers(int[] rows, TransactionEnd end, boolean flushed, long nowMs) throws IOException {
         ByteBuffer marker =
                 EndOfTransaction.of(end.producerId(), end.producerEpoch(), end.commit(), end.coordinatorEpoch(), nowMs);
-        replica.appendToEach(host.moves().prepareMarkers(rows, nowMs), marker, nowMs);
+        replica.appendToEach(host.moves().prepareMarkers(rows, nowMs), marker, flushed, nowMs);
     }
 
     private Set<Uuid> topicsOf(int[] rows) {
@@ -242,19 +245,19 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
      * Uses the current settings, so that lowering {@code min.insync.replicas} or deleting a topic unblocks a waiting
      * transaction.
      */
-    private boolean hasEnoughInSync(Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
-        int required = 0;
+    private static Durability strictest(Set<Uuid> topics, Function<Uuid, Durability> durability) {
+        Durability required = Durability.NONE;
         for (Uuid topic : topics) {
-            required = Math.max(required, minInSyncReplicas.applyAsInt(topic));
+            required = required.and(durability.apply(topic));
         }
-        return replica.hasEnoughInSync(required);
+        return required;
     }
 
-    private Errors outcome(Errors error, long producerId, Set<Uuid> topics, ToIntFunction<Uuid> minInSyncReplicas) {
+    private Errors outcome(Errors error, long producerId, Set<Uuid> topics, Function<Uuid, Durability> durability) {
         if (error != Errors.NONE) {
             return error;
         }
-        if (!hasEnoughInSync(topics, minInSyncReplicas)) {
+        if (!replica.hasEnoughInSync(strictest(topics, durability))) {
             return Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND;
         }
         unsafeEnds.remove(producerId);

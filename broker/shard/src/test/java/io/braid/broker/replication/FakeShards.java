@@ -162,7 +162,8 @@ final class FakeShards implements LeaderShards, FollowerShards, AutoCloseable {
                 0,
                 shard.entries.size(),
                 divergence,
-                run);
+                run,
+                Optional.empty());
     }
 
     private static Optional<EpochEndLsn> divergence(Shard shard, ReplicaFetch fetch) {

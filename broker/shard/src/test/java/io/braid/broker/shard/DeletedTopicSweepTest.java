@@ -10,6 +10,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.log.table.TableReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,7 +95,7 @@ class DeletedTopicSweepTest {
                 0,
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]))
                         .buffer(),
-                1,
+                Durability.replicated(1),
                 -1);
     }
 

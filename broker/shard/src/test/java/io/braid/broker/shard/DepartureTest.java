@@ -27,6 +27,7 @@ import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
+import io.braid.log.config.Durability;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,8 +100,8 @@ class DepartureTest {
         }
 
         @Override
-        public int minInSyncReplicas(Uuid topicId) {
-            return 1;
+        public Durability durability(Uuid topicId) {
+            return Durability.replicated(1);
         }
 
         @Override
@@ -324,7 +325,7 @@ class DepartureTest {
         var batch = MemoryRecords.withTransactionalRecords(
                 Compression.NONE, TestBatches.PRODUCER, (short) 0, 0, new SimpleRecord(key, key));
         var joined = source.host.moves().join(new MoveRequest.Writer("writer", TestBatches.PRODUCER, (short) 0));
-        var appended = source.append(new PartitionAppend(TOPIC, 0, batch.buffer(), 0, -1));
+        var appended = source.append(new PartitionAppend(TOPIC, 0, batch.buffer(), Durability.NONE, -1));
         source.settle();
         assertThat(List.of(joined, appended)).noneMatch(CompletableFuture::isCompletedExceptionally);
         erase(key, 4);
@@ -340,7 +341,7 @@ class DepartureTest {
         assertThat(surroundings.suspended).isFalse();
 
         var commit = new TransactionEnd(TestBatches.PRODUCER, (short) 0, true, TransactionEnd.ANY_STAMP);
-        source.host.transactions().end(0, commit, topic -> 1, source.nowMs, error -> {});
+        source.host.transactions().end(0, commit, topic -> Durability.replicated(1), source.nowMs, error -> {});
         source.settle();
         replicate();
         for (int i = 0; i < 10; i++) {

@@ -166,7 +166,8 @@ final class ManualShard implements AutoCloseable {
 
     /** Does the work of the flush thread. */
     void fsync() throws IOException {
-        host.flushed(host.log().flusher().flush());
+        host.log().flusher().flush();
+        host.flushed();
         settle();
     }
 

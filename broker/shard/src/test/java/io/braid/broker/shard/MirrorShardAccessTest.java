@@ -19,6 +19,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
@@ -204,7 +205,7 @@ class MirrorShardAccessTest {
         apply(copy(0, 0, transactional(4)));
         TransactionEnd commit = new TransactionEnd(PRODUCER, (short) 0, true, TransactionEnd.ANY_STAMP);
         List<Errors> ends = new ArrayList<>();
-        shard.host.transactions().end(2, commit, topic -> 1, shard.nowMs, ends::add);
+        shard.host.transactions().end(2, commit, topic -> Durability.replicated(1), shard.nowMs, ends::add);
         shard.settle();
         assertThat(ends).containsExactly(Errors.NONE);
 
@@ -260,7 +261,8 @@ class MirrorShardAccessTest {
     }
 
     private static PartitionCopy copy(int partition, long fromOffset, ByteBuffer... batches) {
-        return new PartitionCopy(TOPIC, partition, CopiedBatches.of(concat(batches), fromOffset), 1);
+        return new PartitionCopy(
+                TOPIC, partition, CopiedBatches.of(concat(batches), fromOffset), Durability.replicated(1));
     }
 
     private static ByteBuffer concat(ByteBuffer... batches) {

@@ -12,6 +12,7 @@ import io.braid.broker.shard.replica.TestBatches;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.controller.LocalController;
 import io.braid.image.ClusterImage;
+import io.braid.log.config.Durability;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ class ParkedAppendsTest {
 
     private void end(int leaderEpoch, long stamp) {
         TransactionEnd end = new TransactionEnd(TestBatches.PRODUCER, (short) 1, true, stamp);
-        one.host.transactions().end(leaderEpoch, end, topic -> 1, one.nowMs, error -> {});
+        one.host.transactions().end(leaderEpoch, end, topic -> Durability.replicated(1), one.nowMs, error -> {});
         one.poll();
     }
 

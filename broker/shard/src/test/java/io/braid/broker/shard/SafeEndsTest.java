@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.broker.transaction.TransactionEnd;
+import io.braid.log.config.Durability;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,7 @@ class SafeEndsTest {
     @BeforeEach
     void openOne(@TempDir Path dir) throws Exception {
         brokers = new TwoBrokers(dir);
-        transactions = new ShardTransactions(brokers.leader, topic -> minInSyncReplicas);
+        transactions = new ShardTransactions(brokers.leader, topic -> Durability.replicated(minInSyncReplicas));
         brokers.replicateUntil(brokers.append(TestBatches.transactional(0, 0, 0, 3, 2)));
     }
 

@@ -7,6 +7,7 @@ import io.braid.broker.peer.DeletionOwner;
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
 import io.braid.controller.Command;
+import io.braid.log.config.Durability;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.state.StateBudget;
@@ -89,7 +90,7 @@ class ShardRebuildsTest {
                 .isZero();
         assertThat(write(TestBatches.sequenced(300, 1, 1, 0)).baseOffset()).isEqualTo(1);
         assertThat(write(new PartitionAppend(
-                                empty, 0, TestBatches.plain(0, 1, 0).batch(), 0, -1))
+                                empty, 0, TestBatches.plain(0, 1, 0).batch(), Durability.NONE, -1))
                         .error())
                 .isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION);
     }

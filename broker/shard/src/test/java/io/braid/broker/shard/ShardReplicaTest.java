@@ -9,6 +9,7 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
+import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
@@ -64,7 +65,7 @@ class ShardReplicaTest {
     void rejectsABatchAboveTheStorageLimit() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
         ByteBuffer large = ByteBuffer.allocate(EntryBatch.MAX_BATCH_BYTES + 1);
-        PartitionAppend append = new PartitionAppend(TOPIC, 0, large, 1, -1);
+        PartitionAppend append = new PartitionAppend(TOPIC, 0, large, Durability.replicated(1), -1);
 
         replica.append(List.of(append), NOW_MS);
 
@@ -135,9 +136,10 @@ class ShardReplicaTest {
     @Test
     void olderEpochOfAProducerIsFenced() throws Exception {
         ShardReplica replica = leader(FlushMode.REPLICATED);
-        write(replica, new PartitionAppend(TOPIC, 0, batch(PRODUCER, (short) 3, 0, 1), 0, -1));
+        write(replica, new PartitionAppend(TOPIC, 0, batch(PRODUCER, (short) 3, 0, 1), Durability.NONE, -1));
 
-        PartitionAppend old = write(replica, new PartitionAppend(TOPIC, 0, batch(PRODUCER, (short) 2, 1, 1), 0, -1));
+        PartitionAppend old =
+                write(replica, new PartitionAppend(TOPIC, 0, batch(PRODUCER, (short) 2, 1, 1), Durability.NONE, -1));
 
         assertThat(old.error()).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
     }
@@ -145,7 +147,8 @@ class ShardReplicaTest {
     @Test
     void withGroupFlushNothingIsCommittedBeforeItIsDurable() throws Exception {
         ShardReplica replica = leader(FlushMode.GROUP);
-        PartitionAppend a = write(replica, append(0, -1, 5));
+        PartitionAppend a =
+                write(replica, new PartitionAppend(TOPIC, 0, batch(-1, (short) -1, -1, 5), new Durability(1, 1), -1));
         int row = replica.find(TOPIC, 0);
 
         assertThat(replica.highWatermark(row)).isZero();
@@ -208,7 +211,7 @@ class ShardReplicaTest {
     private static PartitionAppend append(int partition, int sequence, int records) {
         boolean idempotent = sequence >= 0;
         ByteBuffer batch = batch(idempotent ? PRODUCER : -1, (short) (idempotent ? 0 : -1), sequence, records);
-        return new PartitionAppend(TOPIC, partition, batch, 0, -1);
+        return new PartitionAppend(TOPIC, partition, batch, Durability.NONE, -1);
     }
 
     private static ByteBuffer batch(long producer, short epoch, int sequence, int count) {

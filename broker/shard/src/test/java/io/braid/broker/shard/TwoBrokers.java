@@ -234,7 +234,10 @@ final class TwoBrokers implements AutoCloseable {
 
     CompletableFuture<PartitionAppend> append(Shards to, PartitionAppend append) {
         CompletableFuture<PartitionAppend> done = new CompletableFuture<>();
-        to.append(shard, new AppendTask(List.of(append), append.minInSyncReplicas() > 0, () -> done.complete(append)));
+        to.append(
+                shard,
+                new AppendTask(
+                        List.of(append), append.durability().minInSyncReplicas() != 0, () -> done.complete(append)));
         return done;
     }
 

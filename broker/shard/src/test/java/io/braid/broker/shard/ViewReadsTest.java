@@ -16,6 +16,7 @@ import io.braid.image.Relocation;
 import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.log.config.Durability;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogFormats;
 import io.braid.log.state.StateBudget;
@@ -124,7 +125,7 @@ class ViewReadsTest {
         SimpleRecord large = new SimpleRecord(1, null, new byte[Decompression.UNCOUNTED_BYTES]);
         ByteBuffer batch = MemoryRecords.withRecords(Compression.gzip().build(), large, large)
                 .buffer();
-        write(new PartitionAppend(TestBatches.TOPIC, 0, batch, 2, -1));
+        write(new PartitionAppend(TestBatches.TOPIC, 0, batch, Durability.replicated(2), -1));
         assertThat(countRecords(snapshot())).isEqualTo(2);
 
         int budget = Math.toIntExact(Decompression.BUDGET_BYTES);
@@ -227,7 +228,7 @@ class ViewReadsTest {
     private void abort() throws Exception {
         CompletableFuture<Errors> ended = new CompletableFuture<>();
         TransactionEnd abort = new TransactionEnd(TestBatches.PRODUCER, (short) 0, false, TransactionEnd.ANY_STAMP);
-        new ShardTransactions(brokers.leader, topic -> 2)
+        new ShardTransactions(brokers.leader, topic -> Durability.replicated(2))
                 .end(brokers.shard, snapshot().leaderEpoch(), abort, ended::complete);
         brokers.replicateUntil(ended);
         assertThat(ended).isCompletedWithValue(Errors.NONE);

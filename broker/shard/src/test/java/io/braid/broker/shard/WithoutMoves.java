@@ -7,6 +7,7 @@ import io.braid.broker.peer.MoveRequest;
 import io.braid.broker.peer.MoveResponse;
 import io.braid.controller.MoveStep;
 import io.braid.image.ClusterImage;
+import io.braid.log.config.Durability;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -28,8 +29,8 @@ record WithoutMoves(ClusterImage image, MoveWork work, CarriedState carried) imp
     }
 
     @Override
-    public int minInSyncReplicas(Uuid topicId) {
-        return 1;
+    public Durability durability(Uuid topicId) {
+        return Durability.replicated(1);
     }
 
     @Override

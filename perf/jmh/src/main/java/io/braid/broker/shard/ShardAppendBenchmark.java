@@ -8,6 +8,7 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.jmh.BenchmarkBatches;
 import io.braid.jmh.TemporaryLog;
 import io.braid.log.LogDirectoryException;
+import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -72,7 +73,7 @@ public class ShardAppendBenchmark {
     }
 
     private PartitionAppend batch(int partition) {
-        return new PartitionAppend(topic, partition, batches[partition], 1, -1);
+        return new PartitionAppend(topic, partition, batches[partition], Durability.replicated(1), -1);
     }
 
     private long append() throws IOException {

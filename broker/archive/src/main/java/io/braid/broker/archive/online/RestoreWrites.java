@@ -107,7 +107,7 @@ record RestoreWrites(RestoreNode node, MirrorShardAccess shards, GroupCoordinato
                             + ": " + batches.defect().get());
         }
         return new ResolvedPartition(topic, chunk.partition())
-                .newCopy(batches, node.settings().of(image, topic).minInsyncReplicas())
+                .newCopy(batches, node.settings().of(image, topic).acksAll())
                 .logStart(chunk.logStartOffset())
                 .skipTo(chunk.minEndOffset());
     }

@@ -219,15 +219,4 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
                 values.get(TransactionKeys.ID_EXPIRATION_MS),
                 values.get(TransactionKeys.EXPIRATION_INTERVAL_MS));
     }
-
-    /**
-     * Returns how many in-sync replicas a write to {@code __transaction_state} requires. With three or more replicas it requires at least
-     * two, as in Kafka, so that a decision is as durable as its records. A value that is set on the topic itself overrides this minimum.
-     *
-     * @param configured the topic's effective {@code min.insync.replicas}
-     */
-    public static int minInSyncReplicas(ClusterImage image, TopicImage topic, int configured) {
-        boolean overridden = topic.configs().containsKey("min.insync.replicas");
-        return overridden || image.shardOf(topic, 0).replicas().size() <= 2 ? configured : Math.max(configured, 2);
-    }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.mirror.fetch;
 
 import io.braid.broker.config.TopicSettings;
 import io.braid.controller.MetadataVersion;
+import io.braid.log.config.Durability;
 import java.util.List;
 
 /**
@@ -11,7 +12,7 @@ import java.util.List;
  * @param marksFirstCopy whether all brokers understand the mark of a first copy; see {@link SyncStamp}
  */
 public record CopyRules(
-        int minInSyncReplicas, boolean compacted, long deleteRetentionMs, boolean expires, boolean marksFirstCopy) {
+        Durability durability, boolean compacted, long deleteRetentionMs, boolean expires, boolean marksFirstCopy) {
 
     /** The endings of the repartition topics of Kafka Streams, which purges their records as soon as it has read them. */
     private static final List<String> PURGED =
@@ -22,7 +23,7 @@ public record CopyRules(
     public static CopyRules of(String topic, TopicSettings settings, int metadataVersion) {
         boolean limited = settings.delete() && (settings.retentionMs() >= 0 || settings.retentionBytes() >= 0);
         return new CopyRules(
-                settings.minInsyncReplicas(),
+                settings.acksAll(),
                 settings.compact(),
                 settings.compaction().deleteRetentionMs(),
                 limited && PURGED.stream().noneMatch(topic::endsWith),

@@ -527,7 +527,7 @@ public final class PartitionFetcher {
     }
 
     private PartitionCopy change(CopiedBatches batches) {
-        return new PartitionCopy(topicId, partition, batches, rules.minInSyncReplicas());
+        return new PartitionCopy(topicId, partition, batches, rules.durability());
     }
 
     private Optional<PartitionCopy> append(PartitionCopy copy, long nowMs) {

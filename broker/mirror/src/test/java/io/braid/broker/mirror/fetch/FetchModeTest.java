@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.mirror.source.FakeSource;
 import io.braid.broker.mirror.source.SourceConnection;
+import io.braid.log.config.Durability;
 import io.braid.protocol.BraidIdentity;
 import java.io.IOException;
 import org.apache.kafka.common.Uuid;
@@ -28,8 +29,8 @@ class FetchModeTest {
                 .add(new ApiVersionsResponseData.FinalizedFeatureKey()
                         .setName(feature)
                         .setMaxVersionLevel(level));
-        var uncompacted =
-                new PartitionFetcher(Uuid.ONE_UUID, 0, Uuid.ONE_UUID, new CopyRules(1, false, 0, true, true), 0);
+        var uncompacted = new PartitionFetcher(
+                Uuid.ONE_UUID, 0, Uuid.ONE_UUID, new CopyRules(Durability.replicated(1), false, 0, true, true), 0);
         try (FakeSource source = new FakeSource()) {
             source.on(
                     ApiVersionsRequestData.class,

@@ -9,6 +9,7 @@ import io.braid.broker.shard.replica.CopyPosition;
 import io.braid.broker.shard.replica.CopyRejection;
 import io.braid.broker.shard.replica.FakeCopy;
 import io.braid.broker.shard.replica.PartitionCopy;
+import io.braid.log.config.Durability;
 import io.braid.log.table.CopyState;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.stream.NamedProducer;
@@ -38,8 +39,8 @@ class PartitionFetcherTest {
 
     private static final long HOUR_MS = 3_600_000;
     private static final Uuid SOURCE_ID = new Uuid(7, 7);
-    private static final CopyRules PLAIN = new CopyRules(1, false, HOUR_MS, true, true);
-    private static final CopyRules COMPACTED = new CopyRules(1, true, HOUR_MS, false, true);
+    private static final CopyRules PLAIN = new CopyRules(Durability.replicated(1), false, HOUR_MS, true, true);
+    private static final CopyRules COMPACTED = new CopyRules(Durability.replicated(1), true, HOUR_MS, false, true);
     private static final SourceLeader NEW = new SourceLeader(true, true, FetchMode.KAFKA);
     private static final SourceLeader OLD = new SourceLeader(false, false, FetchMode.KAFKA);
     private static final SourceLeader BRAID = new SourceLeader(true, true, FetchMode.BRAID);
@@ -210,7 +211,7 @@ class PartitionFetcherTest {
     @ParameterizedTest
     @CsvSource({"true, 450000000000", "false, 1800000000000"})
     void firstCopyStoresAQuarterOfItsTimeOnceAllBrokersKnowThat(boolean marks, long storedMs) {
-        start(new CopyRules(1, false, HOUR_MS, true, marks), NEW, CopyPosition.EMPTY);
+        start(new CopyRules(Durability.replicated(1), false, HOUR_MS, true, marks), NEW, CopyPosition.EMPTY);
 
         assertThat(commit(fetch(batch(0, "a", 0), 20)).copy().syncedMs()).isEqualTo(storedMs);
     }
@@ -227,7 +228,7 @@ class PartitionFetcherTest {
 
     @Test
     void copyFollowsRecordsThatAnApplicationDeleted() {
-        start(new CopyRules(1, false, HOUR_MS, false, true), NEW, stored(0));
+        start(new CopyRules(Durability.replicated(1), false, HOUR_MS, false, true), NEW, stored(0));
         outOfRange(50);
         assertThat(fetcher.lastFetchedEpoch()).isEqualTo(-1);
 

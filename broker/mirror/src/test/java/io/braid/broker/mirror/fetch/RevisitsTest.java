@@ -20,6 +20,7 @@ import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.SecretSettings;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +36,11 @@ class RevisitsTest {
     void eachCompactedPartitionIsVisitedOncePerInterval() {
         Map<String, CopyRules> rules = Map.of(
                 "brief",
-                new CopyRules(1, true, 8 * HOUR_MS, false, true),
+                new CopyRules(Durability.replicated(1), true, 8 * HOUR_MS, false, true),
                 "usual",
-                new CopyRules(1, true, 24 * HOUR_MS, false, true),
+                new CopyRules(Durability.replicated(1), true, 24 * HOUR_MS, false, true),
                 "plain",
-                new CopyRules(1, false, HOUR_MS, true, true));
+                new CopyRules(Durability.replicated(1), false, HOUR_MS, true, true));
         ClusterImage image = ClusterImage.EMPTY.apply(
                 1, rules.keySet().stream().map(RevisitsTest::copy).toList());
         Revisits revisits = new Revisits(0);

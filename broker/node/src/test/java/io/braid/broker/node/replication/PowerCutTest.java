@@ -41,10 +41,8 @@ class PowerCutTest {
     private final Random random = new Random(SEED);
 
     @Test
-    void noAcknowledgedRecordIsLostIfAcknowledgmentsWaitForFsync() throws Exception {
-        String[] settings = {
-            "flush", "group", "listeners", "PLAINTEXT://127.0.0.1:" + Ports.freePort(), "state.cache.bytes", "16384"
-        };
+    void noAcknowledgedRecordIsLostByDefault() throws Exception {
+        String[] settings = {"state.cache.bytes", "16384", "listeners", "PLAINTEXT://127.0.0.1:" + Ports.freePort()};
         String bootstrap = settings[3].replace("PLAINTEXT://", "");
         NodeProcess node = NodeProcess.start(data, settings);
         createTopic(bootstrap);
@@ -80,7 +78,9 @@ class PowerCutTest {
 
     private void cutInPageCacheMode(Path at) throws Exception {
         int valueBytes = 2_000;
-        String[] settings = {"shards.per.pool", "1", "listeners", "PLAINTEXT://127.0.0.1:" + Ports.freePort()};
+        String[] settings = {
+            "shards.per.pool", "1", "listeners", "PLAINTEXT://127.0.0.1:" + Ports.freePort(), "flush", "replicated"
+        };
         String bootstrap = settings[3].replace("PLAINTEXT://", "");
         NodeProcess node = NodeProcess.start(at, settings);
         createTopic(bootstrap);

@@ -16,7 +16,7 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
         } else if (append.awaitsRestore()) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, "the partition is being restored; see braid topics restores");
-        } else if (!leader.hasEnoughInSync(append.minInSyncReplicas())) {
+        } else if (!leader.hasEnoughInSync(append.durability())) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append, leader));
         } else if (append.copy() == null && append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
             append.fail(Errors.MESSAGE_TOO_LARGE, tooLarge(append));
@@ -56,6 +56,7 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
     }
 
     static String notEnough(PartitionAppend append, LeaderState leader) {
-        return "min.insync.replicas=" + append.minInSyncReplicas() + ", but the ISR size is " + leader.inSyncCount();
+        return "min.insync.replicas=" + leader.minInSync(append.durability()) + ", but the ISR size is "
+                + leader.inSyncCount();
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.config.Durability;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.retention.LogStartAdvance;
 import io.braid.log.table.CopyNote;
@@ -81,7 +82,11 @@ public final class CopyStaging {
         for (long producerId : new TreeSet<>(transactions.openIn(row).keySet())) {
             if (transactions.firstOffset(row, producerId) < store.partitions().copiedEnd(row)) {
                 short epoch = transactions.epoch(row, producerId);
-                leader.appendToEach(new int[] {row}, EndOfTransaction.of(producerId, epoch, false, 0, timeMs), timeMs);
+                leader.appendToEach(
+                        new int[] {row},
+                        EndOfTransaction.of(producerId, epoch, false, 0, timeMs),
+                        leader.flushesControlEntries(),
+                        timeMs);
             }
         }
     }
@@ -104,8 +109,8 @@ public final class CopyStaging {
         CopyPosition before = position(row);
         Uuid id =
                 new Uuid(store.partitions().topicIdMsb(row), store.partitions().topicIdLsb(row));
-        PartitionCopy copy =
-                new PartitionCopy(id, store.partitions().partition(row), CopiedBatches.none(before.endOffset()), 0);
+        PartitionCopy copy = new PartitionCopy(
+                id, store.partitions().partition(row), CopiedBatches.none(before.endOffset()), Durability.NONE);
         try {
             if (!before.copy().movedAway()) {
                 addNote(copy, CopyNote.of(CopyState.MOVED_AWAY, 0));
@@ -347,7 +352,12 @@ public final class CopyStaging {
                 commit.onLogStart(entries.lsn(move.entry()), move.row(), move.from(), move.to());
             }
         }
-        boolean committed = leader.commitImmediately();
+        boolean committed = leader.commitImmediately(
+                staged.isEmpty()
+                        ? leader.flushesControlEntries()
+                        : staged.stream()
+                                .anyMatch(one ->
+                                        one.copy().asAppend().durability().flushes()));
         for (Move move : moves) {
             if (move.bytes() > 0 && committed) {
                 commit.onCommittedImmediately(move.row(), move.bytes());

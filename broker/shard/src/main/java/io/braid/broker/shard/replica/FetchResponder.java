@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Computes the response to a follower's fetch: whether its log matches this one, where it diverges, or why the fetch is
  * rejected. Has no side effects. Owned by the shard thread.
  */
-record FetchResponder(int shardId, ShardStore store) {
+record FetchResponder(int shardId, ShardStore store, RequiredFlush flush) {
     /**
      * Returns whether the fetch is valid and the follower's position matches this log.
      *
@@ -43,7 +43,8 @@ record FetchResponder(int shardId, ShardStore store) {
                 startLsn,
                 store.nextLsn(),
                 divergence,
-                EntryRun.empty(fetch.fetchLsn()));
+                EntryRun.empty(fetch.fetchLsn()),
+                Optional.of(flush.from(fetch.fetchLsn())));
     }
 
     /** Returns whether the response should include the entries from {@code fetchLsn} on. */

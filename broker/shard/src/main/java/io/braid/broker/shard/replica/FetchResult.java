@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.config.FlushMode;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochEndLsn;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param divergence present if the follower has entries that the leader lacks: the leader's last epoch that is not
  *     above the follower's, and its end on the leader
  * @param entries the entries from {@code fetchLsn} on; empty after an error or a divergence
+ * @param flush whether the follower must fsync the entries before it acknowledges them; empty if the leader does not say
  */
 public record FetchResult(
         int shardId,
@@ -31,7 +33,8 @@ public record FetchResult(
         long startLsn,
         long endLsn,
         Optional<EpochEndLsn> divergence,
-        EntryRun entries) {
+        EntryRun entries,
+        Optional<FlushMode> flush) {
     public FetchResult {
         Objects.requireNonNull(error);
         Objects.requireNonNull(divergence);
@@ -45,7 +48,8 @@ public record FetchResult(
 
     /** Returns a copy with entries, and takes ownership of them. */
     public FetchResult with(EntryRun found) {
-        return new FetchResult(shardId, error, leaderId, leaderEpoch, commitLsn, startLsn, endLsn, divergence, found);
+        return new FetchResult(
+                shardId, error, leaderId, leaderEpoch, commitLsn, startLsn, endLsn, divergence, found, flush);
     }
 
     /** Returns a copy with an error instead of entries. */
@@ -59,6 +63,7 @@ public record FetchResult(
                 startLsn,
                 endLsn,
                 Optional.empty(),
-                EntryRun.empty(entries.firstLsn()));
+                EntryRun.empty(entries.firstLsn()),
+                flush);
     }
 }

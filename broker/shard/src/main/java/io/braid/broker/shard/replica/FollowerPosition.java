@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param leaderEpoch the followed leader epoch, or -1 if the replica is not a follower
  * @param fetchLsn the end of the follower's log
  * @param lastEpoch the epoch of the follower's last entry, or -1 if its log is empty
- * @param ackLsn all entries below this LSN are as durable as the {@code flush} setting requires
+ * @param ackLsn all entries below this LSN are as durable as their writes require
  */
 public record FollowerPosition(
         int shardId, Errors error, int leaderId, int leaderEpoch, long fetchLsn, int lastEpoch, long ackLsn) {

@@ -9,8 +9,10 @@ final class FollowerProgress {
     private long ackLsn;
     private long lastCaughtUpMs;
     private boolean everCaughtUp;
-    private long lastFetchMs;
-    private long endAtLastFetch = Long.MAX_VALUE;
+    /** The end of the leader's log at {@link #targetMs}. It stays until it is acknowledged, as an fsync can span many fetches. */
+    private long targetLsn;
+
+    private long targetMs;
 
     /**
      * Starts tracking a follower.
@@ -32,22 +34,24 @@ final class FollowerProgress {
         return matched;
     }
 
-    /** Returns the LSN below which the follower's entries are as durable as {@code flush} requires, or 0 if unknown. */
+    /** Returns the LSN below which the follower's entries are as durable as their writes require, or 0 if unknown. */
     long ackLsn() {
         return ackLsn;
     }
 
-    /** Records a fetch that matches the leader's log and, as Kafka does, updates when the follower last caught up. */
+    /** Records a fetch that matches the leader's log and updates when the follower last caught up. */
     void onFetch(long ack, long leaderEndLsn, long nowMs) {
         matched = true;
         ackLsn = Math.max(ackLsn, ack);
         if (ackLsn >= leaderEndLsn) {
             caughtUp(nowMs);
-        } else if (ackLsn >= endAtLastFetch) {
-            caughtUp(lastFetchMs);
+        } else if (ackLsn >= targetLsn && targetLsn > 0) {
+            caughtUp(targetMs);
         }
-        lastFetchMs = nowMs;
-        endAtLastFetch = leaderEndLsn;
+        if (ackLsn >= targetLsn) {
+            targetLsn = leaderEndLsn;
+            targetMs = nowMs;
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.controller.Command;
+import io.braid.log.config.Durability;
 import io.braid.protocol.invariant.Invariants;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,10 +56,16 @@ final class LeaderState {
         return inSync.committed().size();
     }
 
-    /** Returns whether the ISR satisfies min.insync.replicas, which is capped at the number of replicas. */
-    boolean hasEnoughInSync(int minInSyncReplicas) {
-        requiredInSync = Math.max(requiredInSync, minInSyncReplicas);
-        return inSyncCount() >= Math.min(minInSyncReplicas, assignment.settledReplicas());
+    /** Returns whether the ISR satisfies min.insync.replicas. */
+    boolean hasEnoughInSync(Durability durability) {
+        int required = minInSync(durability);
+        requiredInSync = Math.max(requiredInSync, required);
+        return inSyncCount() >= required;
+    }
+
+    /** Replicas that a move is adding do not count, because they cannot be in sync yet. */
+    int minInSync(Durability durability) {
+        return durability.inSyncOf(assignment.settledReplicas());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.braid.broker.shard.replica;
 
 import io.braid.image.Relocation;
+import io.braid.log.config.Durability;
 import io.braid.log.table.PartitionKey;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.Principal;
@@ -25,7 +26,7 @@ public final class PartitionAppend {
     private final Uuid topicId;
     private final int partition;
     private final ByteBuffer batch;
-    private final int minInSyncReplicas;
+    private final Durability durability;
     private final long logAppendTimeMs;
     /** Null unless this is a change of a mirrored partition, in which case {@link #batch} has any number of batches. */
     private PartitionCopy copy;
@@ -54,19 +55,18 @@ public final class PartitionAppend {
      * Creates an append.
      *
      * @param batch one validated v2 batch, positioned at its first byte
-     * @param minInSyncReplicas the number of in-sync replicas required for acks=all, or 0 for other requests
      * @param logAppendTimeMs the timestamp set in the batch, or -1 if the producer's timestamps are kept
      */
-    public PartitionAppend(Uuid topicId, int partition, ByteBuffer batch, int minInSyncReplicas, long logAppendTimeMs) {
+    public PartitionAppend(Uuid topicId, int partition, ByteBuffer batch, Durability durability, long logAppendTimeMs) {
         this.topicId = Objects.requireNonNull(topicId);
         this.partition = partition;
         this.batch = Objects.requireNonNull(batch);
-        this.minInSyncReplicas = minInSyncReplicas;
+        this.durability = durability;
         this.logAppendTimeMs = logAppendTimeMs;
     }
 
-    PartitionAppend(Uuid topicId, int partition, PartitionCopy copy, int minInSyncReplicas) {
-        this(topicId, partition, copy.batches().bytes(), minInSyncReplicas, -1);
+    PartitionAppend(Uuid topicId, int partition, PartitionCopy copy, Durability durability) {
+        this(topicId, partition, copy.batches().bytes(), durability, -1);
         this.copy = copy;
     }
 
@@ -241,8 +241,8 @@ public final class PartitionAppend {
         return batch;
     }
 
-    public int minInSyncReplicas() {
-        return minInSyncReplicas;
+    public Durability durability() {
+        return durability;
     }
 
     public long logAppendTimeMs() {
@@ -300,7 +300,7 @@ public final class PartitionAppend {
     /** Returns whether this acks=all batch was rejected for a reason that the entries of a newer leader could remove. */
     boolean needsCurrentLeader() {
         return provisional
-                && minInSyncReplicas > 0
+                && durability.minInSyncReplicas() != 0
                 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
                         || (streamStatus == null
                                 ? onlyAt > end

@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.config.Durability;
 import io.braid.protocol.records.BatchHeader;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -26,11 +27,11 @@ public final class PartitionCopy {
     private CopyRejection rejection;
     private CopyPosition position;
 
-    /** @param minInSyncReplicas the number of in-sync replicas that the append requires, as for acks=all */
-    public PartitionCopy(Uuid topicId, int partition, CopiedBatches batches, int minInSyncReplicas) {
+    /** @param durability the topic's conditions for a write with acks=all */
+    public PartitionCopy(Uuid topicId, int partition, CopiedBatches batches, Durability durability) {
         this.batches = batches;
         this.endOffset = batches.endOffset();
-        this.append = new PartitionAppend(topicId, partition, this, minInSyncReplicas);
+        this.append = new PartitionAppend(topicId, partition, this, durability);
     }
 
     /**

@@ -9,7 +9,7 @@ package io.braid.broker.shard.replica;
  * @param fetchLsn the LSN of the first requested entry
  * @param lastEpoch the leader epoch of the follower's entry before {@code fetchLsn}, -1 if that LSN is 0, or
  *     {@link #CONTINUES}
- * @param ackLsn all entries below this LSN are as durable on the follower as the {@code flush} setting requires; at
+ * @param ackLsn all entries below this LSN are as durable on the follower as their writes require; at
  *     most {@code fetchLsn}
  * @param maxBytes the maximum size of the entries in the response, which a single entry may exceed; 0 requests only
  *     the state

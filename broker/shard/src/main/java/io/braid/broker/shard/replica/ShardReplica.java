@@ -3,6 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.controller.Command;
 import io.braid.controller.ReplicaLog;
 import io.braid.image.ShardImage;
+import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.AppliedEntries;
@@ -47,6 +48,7 @@ public final class ShardReplica {
     private final BatchAdmission admission;
     private final BatchStaging staging;
     private final CommitState commit;
+    private final RequiredFlush flush;
     private final FetchResponder responder;
     private final RejectedBatches rejected = new RejectedBatches();
 
@@ -71,7 +73,8 @@ public final class ShardReplica {
         this.admission = new BatchAdmission(this, store, rejected);
         this.staging = new BatchStaging(store, rejected);
         this.commit = new CommitState(store, listener);
-        this.responder = new FetchResponder(shardId, store);
+        this.flush = new RequiredFlush(store);
+        this.responder = new FetchResponder(shardId, store, flush);
     }
 
     /**
@@ -132,6 +135,10 @@ public final class ShardReplica {
         if (!staging.isEmpty()) {
             try {
                 appendEntries(nowMs);
+                // The entry commits those of earlier epochs, and a comparison of logs must still find it afterward.
+                if (config.flush() == FlushMode.GROUP || flush.from(commit.commitLsn()) == FlushMode.GROUP) {
+                    flush.requireAll();
+                }
             } catch (LogFullException e) {
                 // The epoch start entry will precede the first append that succeeds.
                 leader = new LeaderState(config, assignment, before, nowMs);
@@ -358,14 +365,18 @@ public final class ShardReplica {
         }
         appendedBatches += appends.size();
         appendedBytes += bytes;
-        boolean committed = commitImmediately();
+        for (int i = 0; i < appends.size(); i++) {
+            PartitionAppend append = appends.get(i);
+            long records = append.endOffsetFrom(0);
+            appendedRecords += records;
+            flush.onRecords(records, append.durability());
+        }
+        boolean committed = commitImmediately(false);
         long after = store.nextLsn();
         for (int i = 0; i < appends.size(); i++) {
             PartitionAppend append = appends.get(i);
             int size = append.batch().remaining();
             append.appended(after);
-            appendedRecords +=
-                    BatchHeader.lastOffsetDelta(append.batch(), append.batch().position()) + 1L;
             if (committed) {
                 commit.onCommittedImmediately(append.row(), size);
             } else {
@@ -424,7 +435,7 @@ public final class ShardReplica {
                 commit.onLogStart(lsn, rows[i], from[i], advances.get(i).newLogStart());
             }
         }
-        commitImmediately();
+        commitImmediately(flushesControlEntries());
     }
 
     /** Appends an entry that concerns no partition, as a document of its own. */
@@ -435,7 +446,7 @@ public final class ShardReplica {
         }
         entry.accept(staging.entries());
         appendEntries(nowMs);
-        commitImmediately();
+        commitImmediately(flushesControlEntries());
     }
 
     /** Appends an entry that deletes a topic's data from this shard. It takes effect when it is committed. */
@@ -448,21 +459,24 @@ public final class ShardReplica {
                 commit.deletion(store.nextLsn() + staging.entries().size() - 1, topicId);
         appendEntries(nowMs);
         commit.onDeletion(deletion);
-        commitImmediately();
+        commitImmediately(flushesControlEntries());
     }
 
     /**
      * Appends the staged batches, and then a copy of a small batch, such as a transaction marker, to each row's partition.
      * A large number of copies spans several documents, so a failure may leave some partitions without one.
+     *
+     * @param flushed whether the replicas must fsync the copies before they are committed
      */
-    public void appendToEach(int[] rows, ByteBuffer template, long nowMs) throws IOException {
+    public void appendToEach(int[] rows, ByteBuffer template, boolean flushed, long nowMs) throws IOException {
         appendStaged(nowMs);
         for (int from = 0; from < rows.length; from += MAX_ENDS) {
-            appendToEach(rows, from, Math.min(rows.length, from + MAX_ENDS), template, nowMs);
+            appendToEach(rows, from, Math.min(rows.length, from + MAX_ENDS), template, flushed, nowMs);
         }
     }
 
-    private void appendToEach(int[] rows, int from, int to, ByteBuffer template, long nowMs) throws IOException {
+    private void appendToEach(int[] rows, int from, int to, ByteBuffer template, boolean flushed, long nowMs)
+            throws IOException {
         staging.startEpochIfNew(leader.leaderEpoch());
         int size = template.remaining();
         ByteBuffer batches = ByteBuffer.allocate((to - from) * size);
@@ -477,7 +491,7 @@ public final class ShardReplica {
             staging.entries().addBatch(rows[i], leader.leaderEpoch(), batches.slice(at, size));
         }
         appendEntries(nowMs);
-        boolean committed = commitImmediately();
+        boolean committed = commitImmediately(flushed);
         for (int i = 0; i < offsets.length; i++) {
             if (committed) {
                 commit.onCommittedImmediately(rows[from + i], CommitListener.ENOUGH_BYTES);
@@ -494,8 +508,7 @@ public final class ShardReplica {
     }
 
     /**
-     * Commits the entries that every committed or proposed ISR member has. The flush mode determines the leader's own
-     * position.
+     * Commits the entries that every committed or proposed ISR member has acknowledged, including this leader.
      *
      * @return whether the commit LSN advanced on a leader; on a follower, {@link #apply} advances it
      */
@@ -537,9 +550,14 @@ public final class ShardReplica {
         return store.nextLsn();
     }
 
-    /** Returns the LSN below which this broker's entries are as durable as the flush mode requires. */
+    /** Returns the LSN below which this broker's entries are as durable as their writes require. */
     public long ownLsn() {
-        return config.flush() == FlushMode.GROUP ? Math.min(store.durableLsn(), store.nextLsn()) : store.nextLsn();
+        return flush.ackLsn();
+    }
+
+    /** Returns whether any entry still needs an fsync on this broker. */
+    public boolean awaitsFlush() {
+        return ownLsn() < store.nextLsn();
     }
 
     /** Returns the partition's high watermark, or its log start offset while {@link #highWatermarksKnown} is false. */
@@ -590,14 +608,14 @@ public final class ShardReplica {
 
     /** Completes a committed acks=all append, and fails it if the ISR has shrunk below its minimum. */
     public void complete(PartitionAppend append) {
-        if (append.error() == Errors.NONE && leader != null && !leader.hasEnoughInSync(append.minInSyncReplicas())) {
+        if (append.error() == Errors.NONE && leader != null && !leader.hasEnoughInSync(append.durability())) {
             append.fail(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND, BatchAdmission.notEnough(append, leader));
         }
     }
 
     /** Returns whether this broker leads and the ISR satisfies {@code min.insync.replicas}. */
-    public boolean hasEnoughInSync(int minInSyncReplicas) {
-        return leader != null && leader.hasEnoughInSync(minInSyncReplicas);
+    public boolean hasEnoughInSync(Durability durability) {
+        return leader != null && leader.hasEnoughInSync(durability);
     }
 
     /** Returns whether this broker leads and every assigned replica is in the ISR. */
@@ -674,10 +692,10 @@ public final class ShardReplica {
 
     /**
      * Describes the log for a {@link LogComparison}. Returns empty unless the ISR is empty. The winner becomes the only ISR
-     * member, so a log must first be as durable as the flush mode requires.
+     * member, so a log must first be as durable as its writes require.
      */
     public Optional<ReplicaLog> describeLog(boolean hasGap) {
-        if (assignment == null || !assignment.inSync().isEmpty() || ownLsn() < store.nextLsn()) {
+        if (assignment == null || !assignment.inSync().isEmpty() || awaitsFlush()) {
             return Optional.empty();
         }
         EpochTable table = store.epochs();
@@ -734,6 +752,9 @@ public final class ShardReplica {
         follower.onMatched();
         if (!response.entries().isEmpty()) {
             store.appendReplicated(response.entries(), nowMs, new ReplicatedEntries());
+            if (response.flush().orElse(config.flush()) == FlushMode.GROUP) {
+                flush.requireAll();
+            }
         }
         commit.advance(Math.min(response.commitLsn(), store.nextLsn()));
         return false;
@@ -749,6 +770,7 @@ public final class ShardReplica {
             return false;
         }
         commit.truncate(lsn, nowMs);
+        flush.onTruncated();
         return true;
     }
 
@@ -783,9 +805,22 @@ public final class ShardReplica {
         }
     }
 
-    /** Commits the appended entries immediately if the ISR has no other members, and returns whether it did. */
-    boolean commitImmediately() {
-        if (config.flush() == FlushMode.GROUP || !leader.alone() || commit.hasTail() || holdsCommits()) {
+    /** Returns whether entries without a topic's {@link Durability}, such as deletions, need an fsync. */
+    boolean flushesControlEntries() {
+        return config.flush() == FlushMode.GROUP;
+    }
+
+    /**
+     * Commits the appended entries immediately if they need neither an fsync nor other replicas, and returns whether it
+     * did.
+     *
+     * @param flushed whether the replicas must fsync them
+     */
+    boolean commitImmediately(boolean flushed) {
+        if (flushed) {
+            flush.requireAll();
+        }
+        if (!leader.alone() || commit.hasTail() || holdsCommits() || awaitsFlush()) {
             return false;
         }
         commit.advance(store.nextLsn());

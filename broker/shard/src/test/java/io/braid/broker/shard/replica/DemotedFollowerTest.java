@@ -3,6 +3,7 @@ package io.braid.broker.shard.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.controller.Command;
+import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class DemotedFollowerTest {
                 1,
                 0);
         ids(twoReplicas ? "3" : "23").forEach(id -> leader.onFetch(new ReplicaFetch(0, id, 7, 0, 1, 0, 1, 0), 1, 0));
-        leader.hasEnoughInSync(minInSync);
+        leader.hasEnoughInSync(Durability.replicated(minInSync));
 
         List<Integer> next = leader.proposal(1, 1, 0)
                 .map(change -> change.inSync().stream()

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FetchResponderTest {
     private final ReplicaFixture f = new ReplicaFixture();
     private final MemoryStore store = new MemoryStore();
-    private final FetchResponder responses = new FetchResponder(0, store);
+    private final FetchResponder responses = new FetchResponder(0, store, new RequiredFlush(store));
     private final ShardAssignment assignment = f.assignment(1, 7, 1, 2);
     private final LeaderState leader =
             new LeaderState(new ReplicaConfig(1, FlushMode.REPLICATED, ReplicaFixture.LAG_MS), assignment, 8, f.nowMs);

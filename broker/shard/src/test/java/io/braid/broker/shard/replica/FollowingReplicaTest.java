@@ -2,7 +2,7 @@ package io.braid.broker.shard.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.log.config.FlushMode;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -67,36 +67,6 @@ class FollowingReplicaTest {
         assertThat(first.commitLsn()).isEqualTo(6);
         assertThat(second.commitLsn()).isEqualTo(3);
         assertThat(second.highWatermark(second.find(TestBatches.TOPIC, 0))).isEqualTo(2);
-    }
-
-    @Test
-    void withGroupFlushOnlyFlushedEntriesAreAcknowledged() throws Exception {
-        ShardReplica forcing = ReplicaFixture.replica(2, store, FlushMode.GROUP);
-        assign(1, 5, 1, 2);
-        forcing.assign(f.assignment(1, 5, 1, 2), f.nowMs);
-        f.write(first, TestBatches.plain(0, 1, 0));
-
-        f.follow(first, firstStore, forcing, 2);
-        assertThat(forcing.position().fetchLsn()).isEqualTo(2);
-        assertThat(forcing.position().ackLsn()).isZero();
-        store.force();
-
-        assertThat(forcing.position().ackLsn()).isEqualTo(2);
-    }
-
-    @Test
-    void withGroupFlushOnlyAFlushedLogCanWinARecoveryElection() throws Exception {
-        ShardReplica forcing = ReplicaFixture.replica(2, store, FlushMode.GROUP);
-        assign(1, 5, 1);
-        forcing.assign(f.assignment(1, 5, 1), f.nowMs);
-        f.write(first, TestBatches.plain(0, 1, 0));
-        f.follow(first, firstStore, forcing, 2);
-
-        forcing.assign(f.assignment(-1, 6), f.nowMs);
-        assertThat(forcing.describeLog(false)).isEmpty();
-        store.force();
-
-        assertThat(forcing.describeLog(false).orElseThrow().end().endLsn()).isEqualTo(2);
     }
 
     @Test
@@ -210,7 +180,8 @@ class FollowingReplicaTest {
                 0,
                 2,
                 java.util.Optional.of(new io.braid.log.table.EpochEndLsn(5, 2)),
-                io.braid.log.entry.EntryRun.empty(0));
+                io.braid.log.entry.EntryRun.empty(0),
+                Optional.empty());
 
         second.apply(diverging, f.nowMs);
 

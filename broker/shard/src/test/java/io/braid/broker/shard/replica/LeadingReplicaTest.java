@@ -90,8 +90,10 @@ class LeadingReplicaTest {
     void leaderThatRestartedDoesNotGuessHighWatermarks() throws Exception {
         lead(5, 1);
         f.write(leader, TestBatches.plain(0, 4, 0));
-        ShardReplica again = ReplicaFixture.replica(1, store.reopened());
+        MemoryStore disk = store.reopened();
+        ShardReplica again = ReplicaFixture.replica(1, disk);
         again.assign(f.assignment(1, 6, 1, 2), f.nowMs);
+        disk.force();
         again.advanceCommit();
         int row = again.find(TestBatches.TOPIC, 0);
 
@@ -132,8 +134,10 @@ class LeadingReplicaTest {
             }
         };
         ReplicaConfig config = new ReplicaConfig(1, FlushMode.REPLICATED, 10_000);
-        ShardReplica again = new ShardReplica(0, config, store.reopened(), listener);
+        MemoryStore disk = store.reopened();
+        ShardReplica again = new ShardReplica(0, config, disk, listener);
         again.assign(f.assignment(1, 6, 1, 2), f.nowMs);
+        disk.force();
         again.advanceCommit();
         assertThat(told).hasValue(0);
 
@@ -161,21 +165,6 @@ class LeadingReplicaTest {
 
         assertThat(leader.commitLsn()).isEqualTo(a.ackLsn());
         assertThat(leader.highWatermark(row)).isEqualTo(3);
-    }
-
-    @Test
-    void withGroupFlushTheLeaderCommitsOnlyFlushedEntries() throws Exception {
-        MemoryStore disk = new MemoryStore();
-        ShardReplica forcing = ReplicaFixture.replica(1, disk, FlushMode.GROUP);
-        forcing.assign(f.assignment(1, 5, 1, 2), f.nowMs);
-        f.write(forcing, TestBatches.plain(0, 1, 0));
-
-        f.request(forcing, f.fetch(2, 5, 2, 5));
-        assertThat(forcing.commitLsn()).isZero();
-        disk.force();
-
-        assertThat(forcing.advanceCommit()).isTrue();
-        assertThat(forcing.commitLsn()).isEqualTo(2);
     }
 
     @Test

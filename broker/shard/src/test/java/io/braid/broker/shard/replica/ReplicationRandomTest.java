@@ -11,6 +11,7 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import io.braid.log.entry.EntryType;
 import java.util.ArrayDeque;
@@ -168,7 +169,10 @@ class ReplicationRandomTest {
             if (!b.up()) {
                 return;
             }
-            PartitionAppend append = TestBatches.plain(random.nextInt(2), 1 + random.nextInt(3), 1 + random.nextInt(2));
+            PartitionAppend append = TestBatches.plain(
+                    random.nextInt(2),
+                    1 + random.nextInt(3),
+                    new Durability(1 + random.nextInt(2), flush == FlushMode.GROUP ? 1 : Durability.NO_FLUSH));
             b.replica.append(List.of(append), nowMs);
             if (append.error() == Errors.NONE) {
                 pending.add(new Pending(b, b.run, b.replica.leaderEpoch(), append));

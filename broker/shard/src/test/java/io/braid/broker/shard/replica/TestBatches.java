@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.config.Durability;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -15,11 +16,23 @@ public final class TestBatches {
 
     /** A batch of a producer that is not idempotent. */
     public static PartitionAppend plain(int partition, int records, int minInSync) {
-        return new PartitionAppend(TOPIC, partition, batch(-1, (short) -1, -1, records), minInSync, -1);
+        return new PartitionAppend(
+                TOPIC, partition, batch(-1, (short) -1, -1, records), Durability.replicated(minInSync), -1);
+    }
+
+    /** The first batch of an idempotent producer with acks=all and default settings. */
+    public static PartitionAppend flushed(int partition) {
+        return new PartitionAppend(
+                TOPIC, partition, batch(PRODUCER, (short) 0, 0, 1), new Durability(Durability.BY_REPLICAS, 1), -1);
+    }
+
+    public static PartitionAppend plain(int partition, int records, Durability durability) {
+        return new PartitionAppend(TOPIC, partition, batch(-1, (short) -1, -1, records), durability, -1);
     }
 
     public static PartitionAppend sequenced(int partition, int sequence, int records, int minInSync) {
-        return new PartitionAppend(TOPIC, partition, batch(PRODUCER, (short) 0, sequence, records), minInSync, -1);
+        return new PartitionAppend(
+                TOPIC, partition, batch(PRODUCER, (short) 0, sequence, records), Durability.replicated(minInSync), -1);
     }
 
     /** A batch of a transaction. */
@@ -27,7 +40,7 @@ public final class TestBatches {
         ByteBuffer batch = MemoryRecords.withTransactionalRecords(
                         Compression.NONE, PRODUCER, (short) epoch, sequence, records(records))
                 .buffer();
-        return new PartitionAppend(TOPIC, partition, batch, minInSync, -1);
+        return new PartitionAppend(TOPIC, partition, batch, Durability.replicated(minInSync), -1);
     }
 
     static ByteBuffer batch(long producer, short epoch, int sequence, int count) {

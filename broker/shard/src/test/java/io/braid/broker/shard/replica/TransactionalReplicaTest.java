@@ -34,7 +34,7 @@ class TransactionalReplicaTest {
             rows[i] = row(partitions[i]);
         }
         leader.appendToEach(
-                rows, EndOfTransaction.of(TestBatches.PRODUCER, (short) epoch, commit, 0, f.nowMs), f.nowMs);
+                rows, EndOfTransaction.of(TestBatches.PRODUCER, (short) epoch, commit, 0, f.nowMs), false, f.nowMs);
         leader.advanceCommit();
     }
 
@@ -100,7 +100,10 @@ class TransactionalReplicaTest {
         assertThat(follower.lastStableOffset(row)).isZero();
         assertThat(copy.transactions().firstOffset(row, TestBatches.PRODUCER)).isZero();
         follower.appendToEach(
-                new int[] {row}, EndOfTransaction.of(TestBatches.PRODUCER, (short) 0, true, 0, f.nowMs), f.nowMs);
+                new int[] {row},
+                EndOfTransaction.of(TestBatches.PRODUCER, (short) 0, true, 0, f.nowMs),
+                false,
+                f.nowMs);
         follower.advanceCommit();
         assertThat(follower.lastStableOffset(row)).isEqualTo(4);
     }
