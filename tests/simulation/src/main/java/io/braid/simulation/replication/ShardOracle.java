@@ -21,7 +21,6 @@ import java.util.function.Supplier;
 
 /** The committed log of one shard. Each epoch has one leader, so an epoch and an LSN identify an entry and all before it. */
 final class ShardOracle extends Actor {
-    private final boolean groupFlush;
     private final Map<Integer, SimProcess> leaders = new HashMap<>();
 
     /** The latest replica of each broker. After a crash, it shows the entries that the broker had until then. */
@@ -32,6 +31,10 @@ final class ShardOracle extends Actor {
 
     private EpochTable epochs = new EpochTable();
     private long commitLsn;
+
+    /** The LSN below which committed entries must be on disk. Writes without acks=all can follow it. */
+    private long durableLsn;
+
     private int uncleanEpoch = -1;
 
     /** The commit LSN before a fault destroyed a last copy. Leaders of any later epoch may still send it to their followers. */
@@ -47,7 +50,6 @@ final class ShardOracle extends Actor {
 
     ShardOracle(Cluster cluster) {
         super(cluster);
-        groupFlush = "group".equals(cluster.settings.get("flush"));
     }
 
     /** Called after a {@code ShardHost} has applied an assignment. */
@@ -168,6 +170,8 @@ final class ShardOracle extends Actor {
                 detail);
         if (lsn > commitLsn) {
             world.check(replicas.get(machine.id).core.leads(), "only leaders commit", detail);
+            long requiredLsn = Probes.read(replicas.get(machine.id).core, "flush.lsn", Long.class);
+            durableLsn = requiredLsn > commitLsn && requiredLsn <= lsn ? requiredLsn : Math.min(durableLsn, commitLsn);
             commitLsn = lsn;
             epochs = log.epochs().copy();
             checkInSync(shard);
@@ -189,7 +193,7 @@ final class ShardOracle extends Actor {
     }
 
     private boolean isComplete(SharedLog log) {
-        return matches(log, commitLsn) && (!groupFlush || log.flushedLsn() >= commitLsn);
+        return matches(log, commitLsn) && log.flushedLsn() >= Math.min(commitLsn, durableLsn);
     }
 
     private boolean matches(SharedLog log, long endLsn) {
