@@ -110,7 +110,7 @@ public final class BlockCache implements AutoCloseable {
         return block != null && block.read;
     }
 
-    /** Fills {@code target} from one block, and returns false if that block is not cached. */
+    /** Fills {@code target} from one block, and returns false if that block is not cached or its copy is corrupt. */
     boolean read(RemoteObject object, ByteBuffer target, long position) throws IOException {
         Block block;
         CompletableFuture<Void> resumed;
@@ -126,19 +126,32 @@ public final class BlockCache implements AutoCloseable {
             resumed = table.room(Urgency.NOW) > 0 ? pause : null;
         }
         try {
-            if (file.read(block.slot, (int) (position % ObjectFormat.BLOCK_BYTES), target)) {
+            int offset = (int) (position % ObjectFormat.BLOCK_BYTES);
+            if (file.read(block.slot, block.crcs, object.stored().blockBytes(block.number), offset, target)) {
                 return true;
             }
-            synchronized (this) {
-                table.remove(block);
+            var corrupt = new StoreException(StoreException.Kind.UNAVAILABLE, "the cache of archived data is corrupt");
+            if (RemoteWaits.isAllowed()) {
+                throw corrupt; // A waiting thread would download the block forever if the disk corrupts every write.
             }
-            throw report(new StoreException(StoreException.Kind.UNAVAILABLE, "cannot read the cache of archived data"));
+            discard(block, corrupt);
+            return false;
+        } catch (StoreException e) {
+            discard(block, e);
+            throw e;
         } finally {
             leave(block);
             if (resumed != null) {
                 resumed.complete(null);
             }
         }
+    }
+
+    private synchronized void discard(Block block, StoreException reason) {
+        if (table.contains(block)) {
+            table.remove(block);
+        }
+        report(reason);
     }
 
     /**
@@ -340,6 +353,7 @@ public final class BlockCache implements AutoCloseable {
             block.users++;
         }
         try {
+            block.crcs = CacheFile.checksums(data);
             file.write(block.slot, data);
             synchronized (this) {
                 if (table.contains(block)) {

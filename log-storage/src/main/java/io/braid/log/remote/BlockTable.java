@@ -39,6 +39,10 @@ final class BlockTable {
         private Stage stage;
         IOException failure;
         int slot = -1;
+
+        /** The checksums of the slot's contents, set before the block counts as cached. */
+        int[] crcs;
+
         boolean cached;
         boolean read;
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class BlockCacheTest {
@@ -162,6 +165,32 @@ class BlockCacheTest {
                 .hasMessageContaining("block 2");
         read(0, 2 * BLOCK);
         read(3 * BLOCK, 2 * BLOCK);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0, 1", "8192, 8190, 4", "131071, 100, 200000", "140000, 131072, 131072"})
+    void corruptCachedBlockIsDownloadedAgain(int flipped, int position, int length) throws IOException {
+        open(8);
+        read(0, 2 * BLOCK);
+        byte[] cached = Files.readAllBytes(remote.scratchFile("cache"));
+        cached[flipped] ^= 1;
+        Files.write(remote.scratchFile("cache"), cached, StandardOpenOption.WRITE);
+        long before = gets().bytes();
+
+        read(position, length);
+
+        assertThat(gets().bytes()).isGreaterThan(before);
+    }
+
+    @Test
+    void waitingThreadFailsOnceOnACorruptCachedBlock() throws IOException {
+        open(8);
+        read(0, 1);
+        Files.write(remote.scratchFile("cache"), new byte[1]);
+
+        assertThatThrownBy(() -> RemoteWaits.during(() -> false, () -> tryRead(0, 1)))
+                .isInstanceOf(StoreException.class);
+        assertThat(RemoteWaits.during(() -> false, () -> tryRead(0, 1))).isEmpty();
     }
 
     @Test
