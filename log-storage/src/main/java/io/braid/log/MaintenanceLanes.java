@@ -1,6 +1,7 @@
 package io.braid.log;
 
 import io.braid.log.config.LogListener;
+import io.braid.log.damage.LogDamage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.IoTask;
 import io.braid.log.disk.LogFullException;
@@ -56,6 +57,7 @@ final class MaintenanceLanes {
     private final LogState log;
     private final Checkpoints checkpoints;
     private final TableMemory memory;
+    private final LogDamage damage;
 
     private final Object housekeeping = new Object();
     private final Queue<Sealed> sealed = new ConcurrentLinkedQueue<>();
@@ -110,6 +112,11 @@ final class MaintenanceLanes {
         this.checkpoints = checkpoints;
         this.memory = memory;
         this.log = log;
+        this.damage = new LogDamage(context, () -> log.tail().logTag(), this::unlessStopped);
+    }
+
+    LogDamage damage() {
+        return damage;
     }
 
     /** Starts after recovery. */
@@ -241,6 +248,10 @@ final class MaintenanceLanes {
             if (segment.indexHealth() == Segment.IndexHealth.CORRUPT) {
                 int logTag = log.tail().logTag();
                 return Optional.of(() -> repairIndex(segment, log.segments(), logTag));
+            }
+            Optional<IoTask> check = damage.checkDue(segment, nowMs);
+            if (check.isPresent()) {
+                return check;
             }
             if (segment.inMemory() != null) {
                 SegmentList older = log.segments().list();

@@ -5,6 +5,8 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
+import io.braid.log.damage.LogDamage;
+import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.LogWitness;
@@ -273,7 +275,15 @@ public final class SharedLog implements AutoCloseable {
 
     private LogSnapshot snapshot(OpenArchive objects) {
         return new LogSnapshot(
-                context, tail.logTag(), pins, segments, manifest.current(), objects, nextLsn(), applier.commitLsn());
+                context,
+                tail.logTag(),
+                damage(),
+                pins,
+                segments,
+                manifest.current(),
+                objects,
+                nextLsn(),
+                applier.commitLsn());
     }
 
     /**
@@ -316,6 +326,21 @@ public final class SharedLog implements AutoCloseable {
     /** Returns the flushed or witnessed entries that recovery found missing, if any. The value is kept until the log is reopened. */
     public Optional<LostEntries> lostEntries() {
         return lost;
+    }
+
+    /** Returns the known corruption. Any thread. */
+    public LogDamage damage() {
+        return maintenance.damage();
+    }
+
+    /** Returns a read of one verified batch for a replica that patches it. The read blocks, and any thread may run it. */
+    public IoSupplier<Optional<ByteBuffer>> batchAt(PartitionKey key, long baseOffset) {
+        int row = tables.partitions.find(key.idMsb(), key.idLsb(), key.partition());
+        if (row < 0) {
+            return Optional::empty;
+        }
+        PartitionView view = view(row);
+        return () -> view.batchAt(baseOffset);
     }
 
     /** Returns the LSN below which entries survive a power failure. Any thread. */
@@ -396,7 +421,9 @@ public final class SharedLog implements AutoCloseable {
         }
         maintenance.takeResults();
         compaction.installSegments();
-        if (tail.mustRetire(nowMs)) {
+        // Only an index file identifies the batches in a corrupt range.
+        if (tail.mustRetire(nowMs)
+                || (tail.active() != null && tail.active().file().isSuspect())) {
             rollActive();
         }
         if (context.directory().writable()) {
@@ -608,6 +635,7 @@ public final class SharedLog implements AutoCloseable {
         tables.eviction().users(row -> rowUsers.test(row));
         segments = recovered.segments();
         lost = recovered.lost().or(() -> unreachedEntries(recovered.nextLsn()));
+        damage().onRecovered(recovered.damage());
         applier.start(tables, recovered.nextLsn());
         views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);

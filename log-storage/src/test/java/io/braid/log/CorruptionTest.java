@@ -51,14 +51,23 @@ class CorruptionTest {
         }
     }
 
-    private static List<Long> offsets(LogFixture log, int partition) {
-        byte[] all = log.readAll(partition);
-        ByteBuffer bytes = ByteBuffer.wrap(all);
+    /** Returns the readable offsets, and asserts that an error names each of the others. */
+    private static List<Long> offsets(LogFixture log, int partition) throws IOException {
         List<Long> offsets = new ArrayList<>();
-        for (int at = 0; at < all.length; at += BatchHeader.sizeInBytes(bytes, at)) {
-            assertThat(BatchHeader.verifyCrc(bytes, at, BatchHeader.sizeInBytes(bytes, at)))
-                    .isTrue();
-            offsets.add(BatchHeader.baseOffset(bytes, at));
+        for (long offset = 0; offset < log.view(partition).nextOffset(); ) {
+            try {
+                ByteBuffer bytes = log.view(partition).readCopy(offset, 1 << 20, Long.MAX_VALUE);
+                assertThat(bytes.hasRemaining()).isTrue();
+                for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
+                    assertThat(BatchHeader.verifyCrc(bytes, at, BatchHeader.sizeInBytes(bytes, at)))
+                            .isTrue();
+                    assertThat(BatchHeader.baseOffset(bytes, at)).isEqualTo(offset);
+                    offsets.add(offset++);
+                }
+            } catch (CorruptBatchException e) {
+                assertThat(e).hasMessageStartingWith("offsets " + offset + "..");
+                offset = e.lastOffset() + 1;
+            }
         }
         return offsets;
     }

@@ -132,6 +132,7 @@ final class Uploads extends ArchiveJob {
         try {
             return publisher.merge(view, inputs, nowMs);
         } catch (CorruptSegmentException | CorruptBatchException e) {
+            inputs.forEach(segment -> segment.file().suspect());
             // An object without the batch would replace the other replicas' intact copies.
             throw new IOException(
                     "the leader's log is corrupt (" + e.getMessage()

@@ -3,6 +3,8 @@ package io.braid.log.copy;
 import io.braid.log.catalog.Catalog;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.damage.LogDamage;
+import io.braid.log.damage.SegmentCheck;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.files.LogContext;
@@ -29,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.zip.CRC32C;
 
 /**
@@ -42,6 +45,7 @@ public final class LogSnapshot implements AutoCloseable {
 
     private final LogContext context;
     private final int logTag;
+    private final LogDamage damage;
     private final LogFiles files;
     private final FilePins pins;
     private final long endLsn;
@@ -66,6 +70,9 @@ public final class LogSnapshot implements AutoCloseable {
     private Optional<String> keyManifest = Optional.empty();
     private List<Path> keyRuns = List.of();
     private SnapshotManifest manifest;
+    /** The name of a file that failed its verification, or null. */
+    private Path corruption;
+
     private boolean closed;
 
     /** Reads the bytes of a file like {@link RangeReader#read}, without holding the file open. */
@@ -77,6 +84,7 @@ public final class LogSnapshot implements AutoCloseable {
     public LogSnapshot(
             LogContext context,
             int logTag,
+            LogDamage damage,
             FilePins pins,
             SegmentSet all,
             SegmentManifest named,
@@ -87,6 +95,7 @@ public final class LogSnapshot implements AutoCloseable {
         this.archive = archive;
         this.context = context;
         this.logTag = logTag;
+        this.damage = damage;
         this.files = context.files();
         this.pins = pins;
         this.endLsn = endLsn;
@@ -168,18 +177,16 @@ public final class LogSnapshot implements AutoCloseable {
     }
 
     /**
-     * Verifies the entries of the sealed segments, because a file's CRC also matches a file that was already corrupt. Each
-     * segment is read only once, because later corruption changes the CRC of its file. Blocks.
+     * Rejects a snapshot of a corrupt log. A file's CRC also matches a file that was already corrupt, so {@link #manifest} verifies each
+     * segment's contents after it has computed that CRC. Blocks.
      *
-     * @throws IOException if an entry is corrupt
+     * @throws IOException if the log is corrupt
      */
     public synchronized void verify() throws IOException {
         manifest();
-        for (Segment segment : segments) {
-            if (segment.hasFileCrc() && !segment.isVerified()) {
-                new SegmentCheck(context, logTag, segment).run();
-                segment.onVerified();
-            }
+        if (corruption != null || damage.isDamaged()) {
+            throw new IOException("the log of shard " + context.shard() + " must be repaired before it is copied: "
+                    + (damage.isDamaged() ? damage.describe() : corruption + " is corrupt"));
         }
     }
 
@@ -260,26 +267,80 @@ public final class LogSnapshot implements AutoCloseable {
             Path copy = copyOf(name, source, length);
             Source copied = fileSource(copy);
             found.add(file(name, length, crc(copied, length), copied));
+            verifyEntries(segment, copy, length);
             return;
         }
         if (segment.endPosition() > length) {
             // The segment grew and was sealed after the snapshot, so its index covers more than is copied.
             found.add(file(name, length, crc(source, length), source));
+            verifyEntries(segment, name, length);
             return;
         }
         addSealed(name, segment, length, found);
     }
 
+    private void verifyEntries(Segment segment, Path file, long length) throws IOException {
+        if (!new SegmentCheck(files, file, logTag).isIntact(segment.firstLsn(), length)) {
+            corruption = segment.file().path().getFileName();
+            segment.file().suspect();
+        }
+    }
+
     /** Adds a sealed segment's file without copying it, and its index if that is a separate file. */
     private void addSealed(Path name, Segment segment, long length, List<SnapshotFile> found) throws IOException {
-        Source source = (target, position) -> segment.file().reader().read(target, position);
+        Source source = (target, position) -> {
+            segment.file().readFully(target, position);
+            return true;
+        };
         long whole = LogFiles.isSorted(name) ? segment.file().reader().size() : length;
-        if (!segment.hasFileCrc()) {
-            segment.fileCrc(crc(source, whole));
+        OptionalInt verified = segment.fileCrc();
+        int crc = verified.isPresent() ? verified.getAsInt() : crc(source, whole);
+        if (verified.isPresent() || new SegmentCheck(files, name, logTag).isIntact(segment)) {
+            segment.fileCrc(crc);
+        } else {
+            corruption = name.getFileName();
+            segment.file().suspect();
         }
-        found.add(file(name, whole, segment.fileCrc(), source));
+        found.add(file(name, whole, crc, new Unchanged(segment, source, whole, crc)));
+
         if (!LogFiles.isSorted(name) || Files.exists(LogFiles.index(name))) {
             found.add(file(LogFiles.index(name)));
+        }
+    }
+
+    /** Notices during a sequential read that a file has changed since its CRC was computed. Otherwise, only the recipient would. */
+    private static final class Unchanged implements Source {
+        private final Segment segment;
+        private final Source file;
+        private final long length;
+        private final int expected;
+        private final CRC32C crc = new CRC32C();
+        private long next;
+
+        Unchanged(Segment segment, Source file, long length, int expected) {
+            this.segment = segment;
+            this.file = file;
+            this.length = length;
+            this.expected = expected;
+        }
+
+        @Override
+        public synchronized boolean read(ByteBuffer target, long position) throws IOException {
+            ByteBuffer bytes = target.slice();
+            boolean complete = file.read(target, position);
+            if (position == 0) {
+                crc.reset();
+                next = 0;
+            }
+            if (position == next) {
+                next += bytes.remaining();
+                crc.update(bytes);
+                if (next == length && (int) crc.getValue() != expected) {
+                    segment.forgetFileCrc();
+                    segment.file().suspect();
+                }
+            }
+            return complete;
         }
     }
 

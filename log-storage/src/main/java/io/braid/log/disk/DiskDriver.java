@@ -22,4 +22,9 @@ public interface DiskDriver {
 
     /** Opens a file for reads that never wait, or returns {@link CachedPages#NONE}. The file may be deleted afterward. */
     CachedPages openCached(Path file) throws IOException;
+
+    /** Opens a file for aligned reads of {@link LocalFile#DIRECT_BLOCK_BYTES}, which bypass the page cache if that is possible. */
+    default RangeReader openUncached(Path file) throws IOException {
+        return LocalFile.open(file);
+    }
 }

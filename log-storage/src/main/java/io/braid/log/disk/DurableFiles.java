@@ -99,4 +99,14 @@ public final class DurableFiles {
         }
         Files.deleteIfExists(path);
     }
+
+    /** Replaces bytes of an existing file in place, and fsyncs it. The buffer is not modified. */
+    public static void overwrite(Path file, long position, ByteBuffer bytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            for (ByteBuffer rest = bytes.slice(); rest.hasRemaining(); ) {
+                channel.write(rest, position + rest.position());
+            }
+            channel.force(false);
+        }
+    }
 }

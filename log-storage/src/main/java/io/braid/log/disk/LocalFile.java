@@ -3,6 +3,8 @@ package io.braid.log.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -11,10 +13,35 @@ import java.nio.file.StandardOpenOption;
  * reading thread closes the file for all threads. Thread-safe.
  */
 public final class LocalFile implements RangeReader {
+    /** The size and alignment of the buffers and positions for {@link #openDirect}. */
+    public static final int DIRECT_BLOCK_BYTES = 256 << 10;
+
     private final FileChannel channel;
+    private final boolean direct;
 
     private LocalFile(FileChannel channel) {
+        this(channel, false);
+    }
+
+    private LocalFile(FileChannel channel, boolean direct) {
         this.channel = channel;
+        this.direct = direct;
+    }
+
+    /** Opens a file with {@code O_DIRECT}, or normally if the JVM or the file system does not support that. */
+    public static LocalFile openDirect(Path file) throws IOException {
+        try {
+            // A reference to the JDK's unsupported module would cause a compiler warning.
+            Object option = Class.forName("com.sun.nio.file.ExtendedOpenOption")
+                    .getField("DIRECT")
+                    .get(null);
+            if (DIRECT_BLOCK_BYTES % Files.getFileStore(file).getBlockSize() == 0) {
+                return new LocalFile(FileChannel.open(file, StandardOpenOption.READ, (OpenOption) option), true);
+            }
+        } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
+            // The normal attempt reports any problem of the file itself.
+        }
+        return open(file);
     }
 
     static LocalFile open(Path file) throws IOException {
@@ -38,6 +65,10 @@ public final class LocalFile implements RangeReader {
 
     @Override
     public boolean read(ByteBuffer target, long position) throws IOException {
+        if (direct) {
+            channel.read(target, position); // Only the file's end shortens it, and a second read would be unaligned.
+            return !target.hasRemaining();
+        }
         return read(channel, target, position);
     }
 

@@ -5,6 +5,7 @@ import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,6 +30,7 @@ public final class EntryScanner {
     public static final long ANY_LSN = -1;
 
     private static final int WINDOW_BYTES = 1 << 20;
+    private static final int HEAP_WINDOW_BYTES = 128 << 10;
     private static final int MAX_ENTRY_BYTES = 1 << 29;
     private static final int SKIPPED_BYTES = 32 << 10;
     private static final int HEADERS_BYTES = 1024;
@@ -49,6 +51,7 @@ public final class EntryScanner {
     private final RangeReader reader;
     private final long size;
     private final int logTag;
+    private final IntFunction<ByteBuffer> buffers;
     private final CRC32C crc = new CRC32C();
 
     private ByteBuffer window;
@@ -84,12 +87,23 @@ public final class EntryScanner {
      * @param windowBytes the size of each read
      */
     public EntryScanner(RangeReader reader, int logTag, long position, int windowBytes) throws IOException {
+        this(reader, logTag, position, windowBytes, ByteBuffer::allocateDirect);
+    }
+
+    private EntryScanner(
+            RangeReader reader, int logTag, long position, int windowBytes, IntFunction<ByteBuffer> buffers)
+            throws IOException {
         this.position = position;
         this.reader = reader;
         this.size = reader.size();
-        this.window =
-                ByteBuffer.allocateDirect((int) Math.min(windowBytes, size)).limit(0);
+        this.buffers = buffers;
+        this.window = buffers.apply((int) Math.min(windowBytes, size)).limit(0);
         this.logTag = logTag;
+    }
+
+    /** Creates a scanner for frequent use. Discarded direct buffers would keep their memory until a garbage collection. */
+    public static EntryScanner onHeap(RangeReader reader, int logTag, long position) throws IOException {
+        return new EntryScanner(reader, logTag, position, HEAP_WINDOW_BYTES, ByteBuffer::allocate);
     }
 
     /** Makes {@link #buffer} hold each entry in full, regardless of its size. */
@@ -252,7 +266,7 @@ public final class EntryScanner {
         }
         crc.reset();
         long position = at + headers - BatchHeader.SIZE + BatchHeader.CRC_COVERED_FROM;
-        rest = rest == null ? ByteBuffer.allocateDirect(WINDOW_BYTES) : rest;
+        rest = rest == null ? buffers.apply(WINDOW_BYTES) : rest;
         while (position < at + length) {
             rest.clear().limit((int) Math.min(rest.capacity(), at + length - position));
             if (!reader.read(rest, position)) {
@@ -350,7 +364,7 @@ public final class EntryScanner {
             return -1;
         }
         if (length > window.capacity()) {
-            window = ByteBuffer.allocateDirect(Math.max(length, Math.min(WINDOW_BYTES, 2 * window.capacity())));
+            window = buffers.apply(Math.max(length, Math.min(WINDOW_BYTES, 2 * window.capacity())));
         }
         // A large batch is probably followed by another one, whose records need not be read.
         boolean headersOnly = skipsRecords && endPosition - entryPosition >= SKIPPED_BYTES;

@@ -85,6 +85,7 @@ final class SegmentSearch implements AutoCloseable {
             long batches = 0;
             while (scanner.endPosition() < segment.endPosition()) {
                 if (scanner.next(EntryScanner.ANY_LSN) != EntryScanner.Step.ENTRY) {
+                    segment.file().suspect();
                     throw new IOException(CORRUPT);
                 }
                 budget.spend(scanner.endPosition() - scanner.entryPosition());

@@ -1,5 +1,8 @@
 package io.braid.log.index;
 
+import io.braid.protocol.records.BatchHeader;
+import java.nio.ByteBuffer;
+
 /**
  * The location of a batch.
  *
@@ -16,4 +19,19 @@ public record BatchLocation(
         long baseOffset,
         long lastOffset,
         int leaderEpoch,
-        long maxTimestamp) {}
+        long maxTimestamp) {
+    /** Returns whether a batch header has this batch's values in the fields that the batch's CRC does not cover, and its last offset. */
+    public boolean matches(ByteBuffer bytes, int at) {
+        return sizeBytes >= BatchHeader.SIZE
+                && BatchHeader.sizeInBytes(bytes, at) == sizeBytes
+                && BatchHeader.baseOffset(bytes, at) == baseOffset
+                && BatchHeader.lastOffset(bytes, at) == lastOffset
+                && BatchHeader.leaderEpoch(bytes, at) == leaderEpoch
+                && BatchHeader.magic(bytes, at) == BatchHeader.MAGIC;
+    }
+
+    /** Verifies every byte of this batch in a buffer. */
+    public boolean isIntact(ByteBuffer bytes, int at) {
+        return matches(bytes, at) && BatchHeader.verifyCrc(bytes, at, sizeBytes);
+    }
+}

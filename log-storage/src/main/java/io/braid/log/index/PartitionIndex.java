@@ -260,4 +260,8 @@ public class PartitionIndex {
     public long compactedEnd() throws IOException {
         return 0;
     }
+
+    public PartitionKey key() {
+        return key;
+    }
 }

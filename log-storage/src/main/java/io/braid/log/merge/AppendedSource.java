@@ -33,11 +33,13 @@ final class AppendedSource extends MergeSource {
     private final IntArrayList positions = new IntArrayList();
 
     private final LongArrayList lsns = new LongArrayList();
+    private long nextLsn;
     private boolean scanned;
 
     AppendedSource(Segment segment, int logTag, ControlFilter filter, boolean skipsCorruption) throws IOException {
         super(segment);
         this.filter = filter;
+        this.nextLsn = segment.firstLsn();
         this.scanner = new EntryScanner(segment.file().reader(), logTag, 0, SCAN_BYTES);
         this.skipsCorruption = skipsCorruption;
         if (skipsCorruption) {
@@ -49,7 +51,10 @@ final class AppendedSource extends MergeSource {
     long prepare(long maxBytes) throws IOException {
         long from = scanner.endPosition();
         while (!scanned && scanner.endPosition() - from < maxBytes) {
-            EntryScanner.Step next = scanner.next(EntryScanner.ANY_LSN);
+            EntryScanner.Step next = scanner.next(skipsCorruption ? EntryScanner.ANY_LSN : nextLsn);
+            if (next != EntryScanner.Step.ENTRY && scanner.endPosition() < segment.endPosition()) {
+                segment.file().suspect();
+            }
             if (next == EntryScanner.Step.ENTRY
                     || (skipsCorruption
                             && scanner.endPosition() < segment.endPosition()
@@ -67,6 +72,7 @@ final class AppendedSource extends MergeSource {
     private void take() throws IOException {
         ByteBuffer buffer = scanner.buffer();
         int header = scanner.header();
+        nextLsn = EntryHeader.nextLsn(buffer, header);
         if (EntryHeader.isBatch(buffer, header)) {
             positions.addInt((int) scanner.payloadPosition());
             lsns.addLong(scanner.lsn());

@@ -553,6 +553,7 @@ public final class Merger {
     private void exclude(Segment segment, long position, Exception cause) {
         if (!segment.isCorrupt()) {
             segment.onCorrupt();
+            segment.file().suspect();
             Path file = segment.file().path();
             context.onCorruption(segment.firstLsn(), segment.endLsn(), file, position, "cannot be merged: " + cause);
         }

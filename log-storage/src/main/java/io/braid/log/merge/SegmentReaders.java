@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
  * Reads directory entries and batches for compaction and erasure. It keeps a position in each recently used segment, so
@@ -38,6 +39,7 @@ public final class SegmentReaders implements AutoCloseable {
 
     private final SegmentList segments;
     private final int logTag;
+    private final CRC32C crc = new CRC32C();
     private final Map<Segment, Reader> readers = new LinkedHashMap<>(16, 0.75f, true);
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
@@ -100,30 +102,25 @@ public final class SegmentReaders implements AutoCloseable {
 
     /** Reads and verifies a batch. The buffer is valid until the next read. */
     public ByteBuffer read(Segment segment, BatchRow batch) throws IOException {
-        long baseOffset = batch.baseOffset();
         long position = batch.position();
         int size = batch.sizeBytes();
+
         releaseInPlace();
         Reader reader = reader(segment);
         if (reader.mapping == null) {
             retain(segment, reader);
         }
         int before = segment.isSorted() || segment.isCompacted() || position < EntryHeader.SIZE ? 0 : EntryHeader.SIZE;
-        load(segment, reader, position - before, before + (size > LARGE_BYTES ? 0 : size));
-        lsn = before > 0 && isHeaderOf(baseOffset, size) ? EntryHeader.lsn(buffer, 0) : -1;
+        load(segment, reader, position - before, before + (size > LARGE_BYTES ? BatchHeader.SIZE : size));
+        BatchLocation at = batch.location(reader.index.info().firstSegment());
+        if ((before > 0 && !isIntactHeader()) || (size <= LARGE_BYTES && !at.isIntact(buffer, before))) {
+            throw segment.file().corrupt(position, at.baseOffset(), at.lastOffset());
+        }
+        lsn = before > 0 ? EntryHeader.lsn(buffer, 0) : -1;
         if (size > LARGE_BYTES) {
             segment.file().retain();
             inPlace = segment.file();
-            return BatchRun.readBatch(
-                    inPlace, batch.location(reader.index.info().firstSegment()));
-        }
-        if (size < BatchHeader.SIZE
-                || BatchHeader.baseOffset(buffer, before) != baseOffset
-                || BatchHeader.sizeInBytes(buffer, before) != size
-                || !BatchHeader.verifyCrc(buffer, before, size)) {
-            throw segment.file()
-                    .corrupt("segment " + segment.ordinal() + " has no valid batch with base offset " + baseOffset
-                            + " at " + position);
+            return BatchRun.readBatch(inPlace, at);
         }
         return buffer.position(before);
     }
@@ -136,11 +133,10 @@ public final class SegmentReaders implements AutoCloseable {
         return lsn;
     }
 
-    private boolean isHeaderOf(long baseOffset, int size) {
+    private boolean isIntactHeader() {
         return EntryHeader.logTag(buffer, 0) == logTag
-                && EntryHeader.plausible(buffer, 0)
-                && EntryHeader.payloadLength(buffer, 0) == size
-                && EntryHeader.baseOffset(buffer, 0) == baseOffset;
+                && EntryHeader.crcCoverage(buffer, 0) == EntryHeader.SIZE + BatchHeader.CRC_COVERED_FROM
+                && EntryHeader.verifyCrc(buffer, 0, crc);
     }
 
     private void load(Segment segment, Reader reader, long position, int length) throws IOException {

@@ -34,6 +34,9 @@ final class SortedSource extends MergeSource {
         if (lsns != null) {
             return 0;
         }
+        if (segment.isIncomplete()) {
+            throw new CorruptSegmentException(segment.ordinal(), 0, "the index omits lost batches");
+        }
         try (SortedFile file =
                 SortedFile.open(segment.file().store(), segment.file().path(), logTag)) {
             lsns = segment.isArchived()
@@ -43,6 +46,9 @@ final class SortedSource extends MergeSource {
             for (ByteBuffer control : file.controls()) {
                 if (EntryHeader.isIntactControl(control, 0, crc)) {
                     controls.addAll(filter.survivors(control, 0));
+                } else if (!segment.isArchived()) {
+                    throw new CorruptSegmentException(
+                            segment.ordinal(), 0, "a non-batch entry has a checksum mismatch");
                 }
             }
         }

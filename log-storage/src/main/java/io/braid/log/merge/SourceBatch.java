@@ -73,7 +73,7 @@ final class SourceBatch implements BatchSelector.Candidate {
             buffer.clear().limit(size);
             source.read(buffer, at.position());
             buffer.flip();
-            if (!matchesIndex() || !BatchHeader.verifyCrc(buffer, 0, size)) {
+            if (!at.isIntact(buffer, 0)) {
                 throw corrupt(at);
             }
             read = true;
@@ -94,7 +94,7 @@ final class SourceBatch implements BatchSelector.Candidate {
     /** Reads only the header, and compares it with the index. The caller must verify the batch's CRC. */
     ByteBuffer header() throws IOException {
         read = false;
-        if (!reader().read(buffer.clear().limit(BatchHeader.SIZE), at.position()) || !matchesIndex()) {
+        if (!reader().read(buffer.clear().limit(BatchHeader.SIZE), at.position()) || !at.matches(buffer, 0)) {
             throw corrupt(at);
         }
         bytesRead += at.sizeBytes();
@@ -103,14 +103,6 @@ final class SourceBatch implements BatchSelector.Candidate {
 
     RangeReader reader() throws IOException {
         return source.segment.file().reader();
-    }
-
-    private boolean matchesIndex() {
-        return at.sizeBytes() >= BatchHeader.SIZE
-                && BatchHeader.sizeInBytes(buffer, 0) == at.sizeBytes()
-                && BatchHeader.baseOffset(buffer, 0) == at.baseOffset()
-                && BatchHeader.lastOffset(buffer, 0) == at.lastOffset()
-                && BatchHeader.leaderEpoch(buffer, 0) == at.leaderEpoch();
     }
 
     static CorruptSegmentException corrupt(BatchLocation at) {

@@ -11,6 +11,7 @@ import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
 
 /** Reads unsorted segments sequentially for a {@link LogOrderReader}. */
 final class AppendedOrder {
@@ -197,10 +198,10 @@ final class AppendedOrder {
         return 0;
     }
 
-    /** Verifies a header's CRC, because the header determines the position of the next entry. */
+    /** Verifies a header, which determines the position of the next entry. A corrupt frame can hide entries, which the LSN reveals. */
     private void check(ByteBuffer chunk, int header) throws IOException {
-        if (!EntryHeader.verifyCrc(chunk, header, crc)) {
-            throw corruption("the entry after " + lsn + " has a CRC mismatch");
+        if (!EntryHeader.verifyCrc(chunk, header, crc) || EntryHeader.lsn(chunk, header) != lsn) {
+            throw corruption("no valid entry with LSN " + lsn);
         }
     }
 
@@ -213,16 +214,19 @@ final class AppendedOrder {
         int batch = EntryHeader.payload(chunk, header);
         int size = EntryHeader.payloadLength(chunk, header);
         if (!BatchHeader.verifyCrc(chunk, batch, size)) {
-            throw corruption("the batch of entry " + EntryHeader.lsn(chunk, header) + " has a CRC mismatch");
+            long baseOffset = BatchHeader.baseOffset(chunk, batch);
+            throw corruption("the batch of " + new Uuid(idMsb, idLsb) + "-" + EntryHeader.partition(chunk, header)
+                    + " at offset " + baseOffset + " has a CRC mismatch");
         }
+
         return pass.offer(
                 EntryHeader.lsn(chunk, header), idMsb, idLsb, EntryHeader.partition(chunk, header), chunk, batch, size);
     }
 
     /** Discards the current position, which may be wrong, and returns the exception to throw. */
     private CorruptBatchException corruption(String reason) {
-        String file = String.valueOf(segment.file().path().getFileName());
+        SegmentFile file = segment.file();
         segment = null;
-        return new CorruptBatchException(file + ": " + reason);
+        return file.corrupt(file.path().getFileName() + ": " + reason);
     }
 }

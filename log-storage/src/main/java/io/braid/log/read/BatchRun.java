@@ -3,7 +3,6 @@ package io.braid.log.read;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
-import io.braid.log.segment.CheckedBatches;
 import io.braid.log.segment.FileMapping;
 import io.braid.log.segment.MappedRun;
 import io.braid.log.segment.SegmentFile;
@@ -24,8 +23,11 @@ import java.util.zip.CRC32C;
  *
  * <p>Batches in the page cache come from the file's mapping. Large batches and long sequences of contiguous batches (in
  * rewritten segments) are sent as file ranges, medium batches are sent as slices of the mapping, and small batches are
- * copied into one buffer (decision 0002). Batches that may not be in the page cache are read and verified, with one
- * read for nearby batches. Owned by one thread.
+ * copied into one buffer (decision 0002). Batches that may not be in the page cache are read, with one read for
+ * nearby batches.
+ *
+ * <p>Every read verifies every batch, except for one that was just written and is sent without a copy (decision 0012). Owned by one
+ * thread.
  */
 public final class BatchRun {
     /** Batches of at least this size are sent with sendfile (decision 0002). */
@@ -52,12 +54,17 @@ public final class BatchRun {
     private final int segment;
     private int count;
 
-    /** Set if the page cache was not checked just now, so that the bytes may have come from disk. */
+    /** Whether the batches that are sent without a copy are verified too. */
     private boolean verifyAll;
+    /** The batch that has failed its check, or -1. */
+    private int failed;
+    /** Whether the last read ended before a corrupt batch. */
+    private boolean cutShort;
 
     private long[] positions = new long[FIRST_BATCHES];
     private int[] sizes = new int[FIRST_BATCHES];
     private long[] baseOffsets = new long[FIRST_BATCHES];
+    private int[] lastOffsetDeltas = new int[FIRST_BATCHES];
     private int[] leaderEpochs = new int[FIRST_BATCHES];
 
     private BatchRun(int segment) {
@@ -67,9 +74,10 @@ public final class BatchRun {
     /**
      * Collects batches within the limits, as one run per segment.
      *
+     * @param denseFrom the offset from which a gap ends the result, so that the next read examines it
      * @throws IOException if not even the first batch can be located; a later failure only ends the result
      */
-    static List<BatchRun> collect(BatchCursor cursor, int maxBytes, boolean atLeastOne, long endOffset)
+    static List<BatchRun> collect(BatchCursor cursor, int maxBytes, boolean atLeastOne, long endOffset, long denseFrom)
             throws IOException {
         List<BatchRun> runs = new ArrayList<>(1);
         BatchRun run = null;
@@ -80,14 +88,21 @@ public final class BatchRun {
             if (cursor.lastOffset() >= endOffset || (bytes > maxBytes && !(batches == 0 && atLeastOne))) {
                 break;
             }
-            if (run == null || cursor.segment() != run.segment) {
-                if (run != null && cursor.baseOffset() != nextOffset) {
-                    break; // a segment may just have been deleted, which the next read detects
-                }
+            boolean continues = run != null && cursor.segment() == run.segment;
+            if (run != null && cursor.baseOffset() != nextOffset && (!continues || nextOffset >= denseFrom)) {
+                break; // a segment was just deleted or a batch is lost, which the next read detects
+            }
+            if (!continues) {
+
                 run = new BatchRun(cursor.segment());
                 runs.add(run);
             }
-            run.add(cursor.position(), cursor.sizeBytes(), cursor.baseOffset(), cursor.leaderEpoch());
+            run.add(
+                    cursor.position(),
+                    cursor.sizeBytes(),
+                    cursor.baseOffset(),
+                    cursor.lastOffset(),
+                    cursor.leaderEpoch());
             nextOffset = cursor.lastOffset() + 1;
             // Looking for a batch that cannot be returned may cost a search through other segments.
             if (nextOffset >= endOffset || bytes + BatchHeader.SIZE > maxBytes || runs.size() == MAX_SEGMENTS) {
@@ -108,16 +123,18 @@ public final class BatchRun {
         }
     }
 
-    private void add(long position, int size, long baseOffset, int leaderEpoch) {
+    private void add(long position, int size, long baseOffset, long lastOffset, int leaderEpoch) {
         if (count == sizes.length) {
             positions = Arrays.copyOf(positions, 4 * count);
             sizes = Arrays.copyOf(sizes, 4 * count);
             baseOffsets = Arrays.copyOf(baseOffsets, 4 * count);
+            lastOffsetDeltas = Arrays.copyOf(lastOffsetDeltas, 4 * count);
             leaderEpochs = Arrays.copyOf(leaderEpochs, 4 * count);
         }
         positions[count] = position;
         sizes[count] = size;
         baseOffsets[count] = baseOffset;
+        lastOffsetDeltas[count] = (int) (lastOffset - baseOffset);
         leaderEpochs[count] = leaderEpoch;
         count++;
     }
@@ -136,23 +153,44 @@ public final class BatchRun {
         return positions[0];
     }
 
+    boolean isCutShort() {
+        return cutShort;
+    }
+
     /**
-     * Returns the records for the response. The caller holds a reference to the file.
+     * Returns the records for the response, up to the first corrupt batch. The caller holds a reference to the file.
      *
-     * @param mayBeCold whether the bytes may be absent from the page cache; if so, they are loaded and verified
+     * @param mayBeCold false if the batches were just written
+     * @param verifyAll whether to verify even the batches that were just written
+     * @throws CorruptBatchException if the first batch is corrupt
      */
-    FetchedRecords read(SegmentFile file, boolean mayBeCold, ByteBufAllocator alloc) throws IOException {
+    FetchedRecords read(SegmentFile file, boolean mayBeCold, boolean verifyAll, ByteBufAllocator alloc)
+            throws IOException {
+        this.verifyAll = mayBeCold || verifyAll;
+        while (true) {
+            try {
+                failed = -1;
+                return readOrFail(file, mayBeCold, alloc);
+            } catch (CorruptBatchException e) {
+                if (failed == 0 || count == 1) {
+                    throw e.lastOffset() < 0 ? corrupt(file, 0) : e;
+                }
+                count = failed > 0 ? failed : count / 2;
+                cutShort = true;
+            }
+        }
+    }
+
+    private FetchedRecords readOrFail(SegmentFile file, boolean mayBeCold, ByteBufAllocator alloc) throws IOException {
         List<FetchedRecords.Part> parts = new ArrayList<>(count);
         boolean done = false;
         try {
             long start = start();
             int length = span(start);
-            verifyAll = mayBeCold && length < COPY_BELOW_BYTES && file.mapping().wasResident(start, length);
-            boolean resident = !mayBeCold || verifyAll || isResident(file);
-            if (!resident) {
-                // Because of kernel read-ahead, pages found in memory from now on may have come from disk unverified.
-                file.requireVerification();
-            }
+            boolean resident = !mayBeCold
+                    || (length < COPY_BELOW_BYTES && file.mapping().wasResident(start, length))
+                    || isResident(file);
+
             if (resident && file.mapping().covers(start, length)) {
                 take(file, start, length, alloc, parts);
             } else {
@@ -169,7 +207,7 @@ public final class BatchRun {
 
     /** Passes the batch of a run of one to a reader. The caller holds a reference to the file. */
     <T> T withOnlyBatch(SegmentFile file, boolean mayBeCold, PartitionView.BatchUse<T> use) throws IOException {
-        FetchedRecords records = read(file, mayBeCold, PooledByteBufAllocator.DEFAULT);
+        FetchedRecords records = read(file, mayBeCold, true, PooledByteBufAllocator.DEFAULT);
         try {
             if (records.parts().get(0) instanceof FetchedRecords.Bytes bytes) {
                 return use.onBatch(bytes.buffer().nioBuffer());
@@ -182,8 +220,7 @@ public final class BatchRun {
             return use.onBatch(copy.flip());
         } catch (InternalError e) {
             // The JVM throws this when a mapped page cannot be read.
-            throw new CorruptBatchException(
-                    "cannot read segment " + segment + " at position " + positions[0] + ": " + e);
+            throw corrupt(file, 0);
         } finally {
             records.release();
         }
@@ -269,9 +306,9 @@ public final class BatchRun {
                     i = copy(file, bytes, start, i, alloc, parts);
                     continue;
                 }
-                checkBatch(file, bytes, at, i);
+                checkBatch(file, bytes, at, i, verifyAll);
                 if (sizes[i] >= SEND_FROM_BYTES) {
-                    parts.add(range(file, i, false));
+                    parts.add(range(file, i));
                 } else {
                     mapped = mapped == null ? new MappedRun(alloc, file, bytes.duplicate()) : mapped;
                     parts.add(slice(mapped, at, at + sizes[i]));
@@ -280,7 +317,7 @@ public final class BatchRun {
             }
         } catch (InternalError e) {
             // The JVM throws this when a mapped page cannot be read.
-            throw new CorruptBatchException("cannot read segment " + segment + " at position " + start + ": " + e);
+            throw file.corrupt("cannot read segment " + segment + " at position " + start + ": " + e);
         } finally {
             if (mapped != null) {
                 mapped.release();
@@ -301,7 +338,7 @@ public final class BatchRun {
     private FetchedRecords.FileRange range(SegmentFile file, ByteBuffer mapped, long start, int from, int to)
             throws CorruptBatchException {
         for (int k = from; k < to; k++) {
-            checkBatch(file, mapped, (int) (positions[k] - start), k);
+            checkBatch(file, mapped, (int) (positions[k] - start), k, verifyAll);
         }
         file.retain();
         int length = Math.toIntExact(positions[to - 1] + sizes[to - 1] - positions[from]);
@@ -328,9 +365,9 @@ public final class BatchRun {
             ByteBuffer target = buffer.internalNioBuffer(0, length);
             int to = target.position();
             for (int k = i; k < end; k++) {
-                int at = (int) (positions[k] - start);
-                checkBatch(file, mapped, at, k);
-                target.put(to, mapped, at, sizes[k]);
+                target.put(to, mapped, (int) (positions[k] - start), sizes[k]);
+                checkBatch(file, target, to, k, true);
+
                 to += sizes[k];
             }
             buffer.writerIndex(length);
@@ -352,9 +389,12 @@ public final class BatchRun {
         }
         for (int i = 0; i < count; ) {
             if (sizes[i] >= SEND_FROM_BYTES && file.isLocal()) {
-                parts.add(range(file, i++, mayBeCold));
+                if (verifyAll) {
+                    checkOnDisk(file, i);
+                }
+                parts.add(range(file, i++));
             } else {
-                i = gather(file, i, mayBeCold, alloc, parts);
+                i = gather(file, i, alloc, parts);
             }
         }
     }
@@ -372,10 +412,8 @@ public final class BatchRun {
         }
     }
 
-    private FetchedRecords.FileRange range(SegmentFile file, int i, boolean mayBeCold) throws IOException {
-        if (mayBeCold && (mustCheck(file, i) || !file.resident(positions[i], sizes[i]))) {
-            checkOnDisk(file, i);
-        }
+    private FetchedRecords.FileRange range(SegmentFile file, int i) {
+
         file.retain();
         return new FetchedRecords.FileRange(file, positions[i], sizes[i]);
     }
@@ -393,13 +431,12 @@ public final class BatchRun {
     }
 
     /** Reads batch {@code i} and the nearby small batches after it, and returns the index of the next batch. */
-    private int gather(
-            SegmentFile file, int i, boolean mayBeCold, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
+    private int gather(SegmentFile file, int i, ByteBufAllocator alloc, List<FetchedRecords.Part> parts)
             throws IOException {
         int end = endOfNearby(i);
         long from = positions[i];
         int length = Math.toIntExact(positions[end - 1] + sizes[end - 1] - from);
-        boolean cold = mayBeCold && !file.resident(from, length);
+
         ByteBuf buffer = alloc.directBuffer(length, length);
         try {
             ByteBuffer bytes = buffer.internalNioBuffer(0, length);
@@ -408,7 +445,7 @@ public final class BatchRun {
             bytes.position(start);
             ByteBuffer batches = bytes.slice();
             for (int k = i; k < end; k++) {
-                checkBatch(file, batches, (int) (positions[k] - from), k, cold || mustCheck(file, k));
+                checkBatch(file, batches, (int) (positions[k] - from), k, true);
             }
             cut(buffer, batches, i, end, parts);
         } finally {
@@ -444,15 +481,10 @@ public final class BatchRun {
         return new FetchedRecords.Bytes(buffer.retainedSlice(start, end - start));
     }
 
-    private boolean mustCheck(SegmentFile file, int i) {
-        CheckedBatches checked = file.checked();
-        return verifyAll || (checked != null && !checked.isChecked(positions[i], sizes[i]));
-    }
-
     /** Reads a batch in chunks to verify it and load it into the page cache. */
     private void checkOnDisk(SegmentFile file, int i) throws IOException {
         ByteBuffer some = file.readPiece(positions[i], sizes[i]);
-        boolean good = isBatch(some, 0, i) && isStamped(some, 0, i);
+        boolean good = isBatch(some, 0, i);
         CRC32C crc = new CRC32C();
         crc.update(some.position(BatchHeader.CRC_COVERED_FROM));
         int stored = BatchHeader.crc(some, 0);
@@ -460,48 +492,45 @@ public final class BatchRun {
             some = file.readPiece(positions[i] + done, sizes[i] - done);
             crc.update(some);
         }
-        onChecked(file, i, good && (int) crc.getValue() == stored, true);
-    }
-
-    private void checkBatch(SegmentFile file, ByteBuffer bytes, int at, int i) throws CorruptBatchException {
-        checkBatch(file, bytes, at, i, mustCheck(file, i));
-    }
-
-    /** @param verifyContents whether to verify the batch's contents in addition to its base offset and size */
-    private void checkBatch(SegmentFile file, ByteBuffer bytes, int at, int i, boolean verifyContents)
-            throws CorruptBatchException {
-        boolean good = isBatch(bytes, at, i);
-        if (good && verifyContents) {
-            good = isStamped(bytes, at, i) && BatchHeader.verifyCrc(bytes, at, sizes[i]);
+        if (!good || (int) crc.getValue() != stored) {
+            throw corrupt(file, i);
         }
-        onChecked(file, i, good, verifyContents);
     }
 
-    private boolean isBatch(ByteBuffer bytes, int at, int i) {
-        return BatchHeader.baseOffset(bytes, at) == baseOffsets[i] && BatchHeader.sizeInBytes(bytes, at) == sizes[i];
+    private void checkBatch(SegmentFile file, ByteBuffer bytes, int at, int i, boolean verifyCrc)
+            throws CorruptBatchException {
+        if (!isBatch(bytes, at, i) || (verifyCrc && !BatchHeader.verifyCrc(bytes, at, sizes[i]))) {
+            throw corrupt(file, i);
+        }
     }
 
     /** Checks the fields that the batch's CRC does not cover. */
-    private boolean isStamped(ByteBuffer bytes, int at, int i) {
-        return BatchHeader.leaderEpoch(bytes, at) == leaderEpochs[i]
+    private boolean isBatch(ByteBuffer bytes, int at, int i) {
+        return BatchHeader.baseOffset(bytes, at) == baseOffsets[i]
+                && BatchHeader.sizeInBytes(bytes, at) == sizes[i]
+                && BatchHeader.leaderEpoch(bytes, at) == leaderEpochs[i]
                 && BatchHeader.magic(bytes, at) == BatchHeader.MAGIC;
     }
 
-    private void onChecked(SegmentFile file, int i, boolean good, boolean verifyContents) throws CorruptBatchException {
-        if (!good) {
-            throw file.corrupt(file.path().getFileName() + " has no valid batch with base offset " + baseOffsets[i]
-                    + " at position " + positions[i]);
-        }
-        if (verifyContents && file.checked() != null) {
-            file.checked().onChecked(positions[i], sizes[i]);
-        }
+    private CorruptBatchException corrupt(SegmentFile file, int i) {
+        failed = i;
+        return file.corrupt(positions[i], baseOffsets[i], baseOffsets[i] + lastOffsetDeltas[i]);
     }
 
-    /** Reads a batch's header. */
+    /** Reads a batch's header. Verifies the batch, unless that might download all of it. */
     static ByteBuffer header(SegmentFile file, BatchLocation at) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(BatchHeader.SIZE);
+        if (file.isLocal()) {
+            of(at).checkOnDisk(file, 0);
+        }
         file.readFully(bytes, at.position());
         return bytes.flip();
+    }
+
+    private static BatchRun of(BatchLocation at) {
+        BatchRun run = new BatchRun(at.segment());
+        run.add(at.position(), at.sizeBytes(), at.baseOffset(), at.lastOffset(), at.leaderEpoch());
+        return run;
     }
 
     /**
@@ -509,15 +538,18 @@ public final class BatchRun {
      * holds a reference to the file.
      */
     public static ByteBuffer readBatch(SegmentFile file, BatchLocation at) throws IOException {
-        BatchRun run = new BatchRun(at.segment());
-        run.add(at.position(), at.sizeBytes(), at.baseOffset(), at.leaderEpoch());
         if (at.sizeBytes() > HEAP_BYTES && file.mapping().covers(at.position(), at.sizeBytes())) {
-            run.checkOnDisk(file, 0);
+            of(at).checkOnDisk(file, 0);
             return file.mapping().range(at.position(), at.sizeBytes());
         }
+        return copyOf(file, at);
+    }
+
+    /** Reads a batch into a new buffer on the heap, and verifies it. */
+    static ByteBuffer copyOf(SegmentFile file, BatchLocation at) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(at.sizeBytes());
         file.readFully(bytes, at.position());
-        run.checkBatch(file, bytes.flip(), 0, 0, true);
+        of(at).checkBatch(file, bytes.flip(), 0, 0, true);
         return bytes;
     }
 }

@@ -170,6 +170,7 @@ final class CompactedOrder implements LogOrderReader.Sink {
 
         void loadWindow() throws IOException {
             Segment segment = member.segment();
+            SortedWindows.requireComplete(segment);
             SegmentFile file = segment.retainFile();
             try {
                 // The segment's end LSN is only one past the first record of its last batch, but a read may start

@@ -10,12 +10,14 @@ import io.braid.log.index.LsnMarks;
 import io.braid.log.segment.MappedRun;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * Reads a log's entries by LSN for one follower. It remembers its position, so sequential reads need no seek. Used by
@@ -23,14 +25,15 @@ import java.util.List;
  *
  * <p>Each read returns a run ({@link EntryRun}): one file range, from the current position to the segment's end in the
  * view or to the last LSN mark within {@code maxBytes}. The entries therefore usually need not be parsed. A large run
- * is sent with sendfile and a medium run as a slice of the file's mapping. A run that is small or may not be in the
- * page cache is read into a buffer.
+ * is sent with sendfile and a medium run as a slice of the file's mapping. A run that is small or was not just
+ * written is read into a buffer. The follower verifies every run, and this reader verifies the older ones, so that a corrupt leader
+ * notices its corruption.
  */
 public final class EntryReader {
     /** Runs of at least this size are sent with sendfile (decision 0002). */
     private static final int SEND_FROM_BYTES = 64 << 10;
 
-    /** Local runs above this size are never read into a buffer, even if they are cold. */
+    /** The limit of a run that is not recent. A larger entry in a local file is never read into a buffer. */
     private static final int MAX_BUFFERED_BYTES = 4 << 20;
 
     /** Runs below this size are copied, which is cheaper than a separate response part (decision 0002). */
@@ -39,6 +42,11 @@ public final class EntryReader {
     private static final int SEEK_WINDOW_BYTES = 32 << 10;
 
     private final RunWalk walk = new RunWalk();
+    private final CRC32C crc = new CRC32C();
+
+    private int logTag;
+    /** Whether the current run was not just written. */
+    private boolean old;
 
     /** The segment of the current position, or null before the first read. */
     private Segment segment;
@@ -56,7 +64,7 @@ public final class EntryReader {
     /**
      * Reads complete entries from {@code fromLsn} up to the end of the view, excluding truncated entries. A run ends at
      * the end of its segment, so it may be smaller than {@code maxBytes}. Blocks on cold data: call this on a reader
-     * thread unless {@link EntryView#hot} is true. The follower verifies the CRCs.
+     * thread unless {@link EntryView#hot} is true.
      *
      * @param maxBytes the size limit; the first entry is returned even if it is larger
      * @return a run owned by the caller; empty if {@code fromLsn} is the end of the view
@@ -84,6 +92,11 @@ public final class EntryReader {
             EntryRun run = read(view, extent, file, fromLsn, Math.max(maxBytes, EntryHeader.SIZE), alloc);
             checkNotTruncated(view, run);
             return run;
+        } catch (CorruptRunException e) {
+            segment = null;
+            view.checkNotTruncated();
+            file.suspect();
+            throw e;
         } finally {
             file.release();
         }
@@ -104,7 +117,7 @@ public final class EntryReader {
             EntryView.Extent extent,
             SegmentFile file,
             long fromLsn,
-            int maxBytes,
+            int wantedBytes,
             ByteBufAllocator alloc)
             throws IOException {
         if (extent.segment() != segment || !marksComplete) {
@@ -116,6 +129,9 @@ public final class EntryReader {
             seek(extent, file, fromLsn, view.logTag());
             segment = extent.segment();
         }
+        logTag = view.logTag();
+        old = segment.mayBeCold(position);
+        int maxBytes = old ? Math.min(wantedBytes, MAX_BUFFERED_BYTES) : wantedBytes;
         long endPosition = extent.endPosition();
         long endLsn = extent.endLsn();
         if (endPosition - position > maxBytes) {
@@ -126,7 +142,7 @@ public final class EntryReader {
             endPosition = marks.position(mark);
             endLsn = marks.lsn(mark);
         }
-        EntryRun run = new EntryRun(lsn, endLsn, bytes(file, (int) (endPosition - position), alloc));
+        EntryRun run = new EntryRun(lsn, endLsn, bytes(file, (int) (endPosition - position), endLsn, alloc));
         moveTo(endLsn, endPosition, 0);
         return run;
     }
@@ -166,14 +182,22 @@ public final class EntryReader {
      * Returns the bytes of a run at the current position. A run that starts inside a document gets a synthetic frame
      * for the rest of that document.
      */
-    private FetchedRecords bytes(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
-        boolean cold = length >= COPY_BELOW_BYTES && segment.mayBeCold(position) && !file.resident(position, length);
-        if (length < COPY_BELOW_BYTES || (cold && length <= MAX_BUFFERED_BYTES) || !file.isLocal()) {
-            return FetchedRecords.of(List.of(new FetchedRecords.Bytes(buffer(file, length, alloc))));
+    private FetchedRecords bytes(SegmentFile file, int length, long endLsn, ByteBufAllocator alloc) throws IOException {
+        if (length < COPY_BELOW_BYTES || (old && length <= MAX_BUFFERED_BYTES) || !file.isLocal()) {
+            ByteBuf buffer = buffer(file, length, alloc);
+            if (old && !isIntact(buffer.nioBuffer(), endLsn)) {
+                buffer.release();
+                throw corrupt(endLsn);
+            }
+            return FetchedRecords.of(List.of(new FetchedRecords.Bytes(buffer)));
         }
-        if (cold) {
-            file.load(position, length);
+        if (old) {
+            EntryScanner scanner = EntryScanner.onHeap(file.reader(), logTag, position);
+            if (!scanner.search(EntryScanner.ANY_LSN) || scanner.endPosition() > position + length) {
+                throw corrupt(endLsn);
+            }
         }
+
         FetchedRecords.Part range = range(file, length, alloc);
         if (documentEnd == 0) {
             return FetchedRecords.of(List.of(range));
@@ -181,6 +205,31 @@ public final class EntryReader {
         ByteBuf frame = alloc.buffer(RunWalk.FRAME_BYTES, RunWalk.FRAME_BYTES);
         frame.writeIntLE((int) (documentEnd - position));
         return FetchedRecords.of(List.of(new FetchedRecords.Bytes(frame), range));
+    }
+
+    /** Returns whether a run holds intact entries from the current LSN to another. */
+    private boolean isIntact(ByteBuffer run, long endLsn) {
+        long next = lsn;
+        try {
+            for (walk.start(run); walk.next(); next = EntryHeader.nextLsn(run, walk.header())) {
+                int at = walk.header();
+                if (EntryHeader.lsn(run, at) != next
+                        || !EntryHeader.verifyCrc(run, at, crc)
+                        || (EntryHeader.isBatch(run, at)
+                                && !BatchHeader.verifyCrc(
+                                        run, EntryHeader.payload(run, at), EntryHeader.payloadLength(run, at)))) {
+                    return false;
+                }
+            }
+        } catch (CorruptRunException e) {
+            return false;
+        }
+        return next == endLsn;
+    }
+
+    private CorruptRunException corrupt(long endLsn) {
+        return new CorruptRunException(
+                segment.file().path().getFileName() + " has a corrupt entry from LSN " + lsn + " to " + endLsn);
     }
 
     private FetchedRecords.Part range(SegmentFile file, int length, ByteBufAllocator alloc) throws IOException {
@@ -202,9 +251,7 @@ public final class EntryReader {
                 buffer.setIntLE(0, (int) (documentEnd - position));
             }
             ByteBuffer target = buffer.internalNioBuffer(frame, length);
-            if (length < COPY_BELOW_BYTES
-                    && !segment.mayBeCold(position)
-                    && file.mapping().covers(position, length)) {
+            if (length < COPY_BELOW_BYTES && !old && file.mapping().covers(position, length)) {
                 // Saves a system call for each shard and follower.
                 file.mapping().copy(position, target, target.position(), length);
             } else {
@@ -242,6 +289,9 @@ public final class EntryReader {
                     endOfDocument = walk.documentEnd();
                 }
                 if (end > 0) {
+                    if (old && !isIntact(read.slice(0, end), endLsn)) {
+                        throw corrupt(endLsn);
+                    }
                     kept = true;
                     buffer.writerIndex(end);
                     EntryRun run =
@@ -282,7 +332,7 @@ public final class EntryReader {
         if (entryEnd > endPosition) {
             throw new CorruptRunException("no entry with LSN " + lsn + " at position " + position);
         }
-        EntryRun run = new EntryRun(lsn, nextLsn, bytes(file, (int) (entryEnd - position), alloc));
+        EntryRun run = new EntryRun(lsn, nextLsn, bytes(file, (int) (entryEnd - position), nextLsn, alloc));
         moveTo(nextLsn, entryEnd, endOfDocument > entryEnd ? endOfDocument : 0);
         return run;
     }

@@ -35,8 +35,8 @@ final class LsnWindow {
     private final int[] positions;
     private final int[] sizes;
     private final int[] owners;
-    /** The low 32 bits of each batch's base offset, which suffice to detect corruption. */
-    private final int[] baseOffsets;
+    /** The {@link #stamp} of each batch. */
+    private final int[] stamps;
 
     // The partitions that own the batches.
     private final long[] idMsbs;
@@ -59,7 +59,7 @@ final class LsnWindow {
         positions = inOrder(found.positions, places);
         sizes = inOrder(found.sizes, places);
         owners = inOrder(found.owners, places);
-        baseOffsets = inOrder(found.baseOffsets, places);
+        stamps = inOrder(found.stamps, places);
         idMsbs = found.idMsbs.toLongArray();
         idLsbs = found.idLsbs.toLongArray();
         partitions = found.partitions.toIntArray();
@@ -126,8 +126,14 @@ final class LsnWindow {
     boolean matches(int i, ByteBuffer bytes, int at) {
         return sizes[i] >= BatchHeader.SIZE
                 && BatchHeader.sizeInBytes(bytes, at) == sizes[i]
-                && baseOffsets[i] == (int) BatchHeader.baseOffset(bytes, at)
+                && stamps[i] == stamp(BatchHeader.baseOffset(bytes, at), BatchHeader.leaderEpoch(bytes, at))
+                && BatchHeader.magic(bytes, at) == BatchHeader.MAGIC
                 && BatchHeader.verifyCrc(bytes, at, sizes[i]);
+    }
+
+    /** Hashes the fields that a batch's CRC does not cover. */
+    private static int stamp(long baseOffset, int leaderEpoch) {
+        return 31 * Long.hashCode(baseOffset) + leaderEpoch;
     }
 
     /** Returns the number of offsets in the batch. */
@@ -176,7 +182,7 @@ final class LsnWindow {
         private final IntArrayList positions = new IntArrayList();
         private final IntArrayList sizes = new IntArrayList();
         private final IntArrayList owners = new IntArrayList();
-        private final IntArrayList baseOffsets = new IntArrayList();
+        private final IntArrayList stamps = new IntArrayList();
         private long bytes;
 
         private final LongArrayList idMsbs = new LongArrayList();
@@ -220,7 +226,7 @@ final class LsnWindow {
             positions.addInt((int) batch.position());
             sizes.addInt(batch.sizeBytes());
             owners.addInt(partitions.size());
-            baseOffsets.addInt((int) batch.baseOffset());
+            stamps.addInt(stamp(batch.baseOffset(), batch.leaderEpoch()));
             bytes += batch.sizeBytes();
         }
     }

@@ -7,6 +7,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
+import io.braid.log.index.Ordinals;
 import io.braid.log.index.PartitionIndex;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.remote.ObjectReader;
@@ -169,43 +170,99 @@ public final class PartitionView implements ReadableRecords {
 
     /**
      * Reads complete batches, starting with the one that contains {@code offset} or the first after it. Each call reads
-     * a limited number of batches and segments, so the result may be smaller than {@code maxBytes}. Data that has to be read from disk is
-     * verified against its CRC and stays in the page cache, so sending a file range does not block.
+     * a limited number of batches and segments, so the result may be smaller than {@code maxBytes}. The result ends before a
+     * corrupt batch. Verifying a batch loads it into the page cache, so sending a file range does not block.
      *
      * @param maxBytes the size limit
      * @param atLeastOneBatch whether to return the first batch even if it exceeds {@code maxBytes}
      * @param endOffset the exclusive limit (high watermark); no batch that extends beyond it is returned
      * @return records that the caller must release or pass to a response, or {@link FetchedRecords#EMPTY}
      * @throws SegmentDeletedException if the view is stale; retry with a new view
-     * @throws CorruptBatchException if a batch is corrupt on disk
+     * @throws CorruptBatchException if the first batch is corrupt or lost
      * @throws NotCachedException if the first batch is being downloaded
      */
     @Override
     public FetchedRecords read(
             long offset, int maxBytes, boolean atLeastOneBatch, long endOffset, ByteBufAllocator alloc)
             throws IOException {
+        return read(offset, maxBytes, atLeastOneBatch, endOffset, false, alloc);
+    }
+
+    private FetchedRecords read(
+            long offset,
+            int maxBytes,
+            boolean atLeastOneBatch,
+            long endOffset,
+            boolean verifyAll,
+            ByteBufAllocator alloc)
+            throws IOException {
         long end = Math.min(endOffset, nextOffset);
         if (offset >= end || offset < logStartOffset) {
             return FetchedRecords.EMPTY;
         }
         return lookupWithSameAborts(view -> {
-            List<BatchRun> runs = BatchRun.collect(view.index.from(offset), maxBytes, atLeastOneBatch, end);
+            List<BatchRun> runs = view.collect(offset, maxBytes, atLeastOneBatch, end, view == this);
             if (runs.isEmpty()) {
                 return FetchedRecords.EMPTY;
             }
             if (runs.get(0).baseOffset() > offset && mayHaveLostItsStart()) {
                 throw new SegmentDeletedException("retention deleted offset " + offset + " after the view was taken");
             }
+
             if (view.segments.mayReadArchive()) {
                 runs = new ArchivedPartition(view.segments, view.index).available(runs, logStartOffset);
             }
-            return runs.size() == 1 ? view.read(runs.get(0), alloc) : view.read(runs, alloc);
+            return runs.size() == 1 ? view.read(runs.get(0), verifyAll, alloc) : view.read(runs, verifyAll, alloc);
         });
+    }
+
+    /**
+     * Locates the batches from an offset on, and fails if they should contain that offset but do not.
+     *
+     * @param original whether this view has the segments from the time of its log start offset
+     */
+    private List<BatchRun> collect(long offset, int maxBytes, boolean atLeastOne, long end, boolean original)
+            throws IOException {
+        boolean incomplete = segments.compacted().isIncomplete();
+        long denseFrom = Math.max(copiedEnd, incomplete || offset >= oldestInMemory ? 0 : index.compactedEnd());
+        List<BatchRun> runs = BatchRun.collect(index.from(offset), maxBytes, atLeastOne, end, denseFrom);
+        boolean found = runs.isEmpty() ? !atLeastOne : runs.get(0).baseOffset() <= offset;
+        if (!found && offset >= Math.max(denseFrom, logStartOffset) && offset < nextOffset) {
+            checkGap(offset, incomplete, original);
+        }
+        return runs;
+    }
+
+    /** Fails if no batch has an offset, although neither compaction, a copy nor a partial restore explains that. */
+    private void checkGap(long offset, boolean incomplete, boolean original) throws IOException {
+        BatchCursor next = index.from(offset);
+        long gapEnd = next.next() ? next.baseOffset() : nextOffset;
+        boolean salvaged =
+                gapEnd < nextOffset && Ordinals.isArchived(next.segment()) && next.sizeBytes() <= MARKER_BYTES;
+        if (gapEnd <= offset || salvaged || (!incomplete && offset < index.compactedEnd())) {
+            return;
+        }
+        if (!original || segments.inLogOrder().stream().anyMatch(Segment::isDropped)) {
+            throw new SegmentDeletedException("offset " + offset + " may have been deleted after the view was taken");
+        }
+        throw new CorruptBatchException(offset, gapEnd - 1, "the log has lost their batches");
     }
 
     /** Like {@link #read}, but returns at least one batch, in a buffer on the heap. */
     public ByteBuffer readCopy(long offset, int maxBytes, long endOffset) throws IOException {
-        return EntryRun.takeBytes(read(offset, maxBytes, true, endOffset, PooledByteBufAllocator.DEFAULT));
+        return EntryRun.takeBytes(read(offset, maxBytes, true, endOffset, true, PooledByteBufAllocator.DEFAULT));
+    }
+
+    /** Returns a verified copy of the stored batch with a base offset, even if it is below the log start offset. Blocks. */
+    public Optional<ByteBuffer> batchAt(long baseOffset) throws IOException {
+        return lookup(view -> {
+            BatchCursor cursor = view.index.from(baseOffset);
+            if (!cursor.next() || cursor.baseOffset() != baseOffset) {
+                return Optional.empty();
+            }
+            BatchLocation at = cursor.batch();
+            return Optional.of(view.withFile(at.segment(), (segment, file) -> BatchRun.copyOf(file, at)));
+        });
     }
 
     /** Receives the result of {@link #withBatch}, possibly more than once. */
@@ -237,8 +294,8 @@ public final class PartitionView implements ReadableRecords {
             if (view != this && view.index.compactedEnd() > Math.min(firstAbortMarker, stableOffset)) {
                 throw new SegmentDeletedException("the partition was compacted after the view was taken");
             }
-            List<BatchRun> runs = RowCursor.tracked(
-                    nowNs, mayBlock, () -> BatchRun.collect(view.index.from(offset), 0, true, nextOffset));
+            List<BatchRun> runs =
+                    RowCursor.tracked(nowNs, mayBlock, () -> view.collect(offset, 0, true, nextOffset, view == this));
             if (runs.isEmpty() || runs.get(0).baseOffset() > offset) {
                 return use.onGap(runs.isEmpty() ? nextOffset : runs.get(0).baseOffset());
             }
@@ -279,7 +336,7 @@ public final class PartitionView implements ReadableRecords {
                 boolean cold =
                         segment.mayBeCold(start) && file.mapping().covers(start, size) && !file.resident(start, size);
                 if (cold) {
-                    file.requireVerification();
+
                     file.mapping().willNeed(start, size);
                 }
                 return cold;
@@ -287,16 +344,20 @@ public final class PartitionView implements ReadableRecords {
         });
     }
 
-    private FetchedRecords read(BatchRun run, ByteBufAllocator alloc) throws IOException {
-        return withFile(run.segment(), (segment, file) -> run.read(file, segment.mayBeCold(run.position()), alloc));
+    private FetchedRecords read(BatchRun run, boolean verifyAll, ByteBufAllocator alloc) throws IOException {
+        return withFile(
+                run.segment(), (segment, file) -> run.read(file, segment.mayBeCold(run.position()), verifyAll, alloc));
     }
 
     /** Reads runs until one fails. Only a failure of the first is thrown; the next read starts with any other. */
-    private FetchedRecords read(List<BatchRun> runs, ByteBufAllocator alloc) throws IOException {
+    private FetchedRecords read(List<BatchRun> runs, boolean verifyAll, ByteBufAllocator alloc) throws IOException {
         List<FetchedRecords.Part> parts = new ArrayList<>();
         try {
             for (BatchRun run : runs) {
-                parts.addAll(read(run, alloc).parts());
+                parts.addAll(read(run, verifyAll, alloc).parts());
+                if (run.isCutShort()) {
+                    break;
+                }
             }
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             if (parts.isEmpty()) {
@@ -557,8 +618,8 @@ public final class PartitionView implements ReadableRecords {
         file.readFully(entry, at.position() - EntryHeader.SIZE);
         entry.clear();
         if (EntryHeader.crcCoverage(entry, 0) != entry.limit() || !EntryHeader.verifyCrc(entry, 0, new CRC32C())) {
-            throw new CorruptBatchException(file.path().getFileName()
-                    + ": no valid entry header before the batch at position " + at.position());
+            throw file.corrupt(file.path().getFileName() + ": no valid entry header before the batch at position "
+                    + at.position());
         }
         return EntryHeader.lsn(entry, 0);
     }

@@ -47,6 +47,7 @@ final class SortedOrder {
      * file.
      */
     long read(EntryView view, EntryView.Extent extent, long fromLsn, OrderedPass pass) throws IOException {
+        SortedWindows.requireComplete(extent.segment());
         this.view = view;
         segment = extent.segment();
         boolean finished = false;

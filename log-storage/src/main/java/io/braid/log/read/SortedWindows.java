@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.index.SegmentIndex;
 import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SortedFile;
@@ -125,6 +126,14 @@ public final class SortedWindows {
         try (SortedFile file =
                 SortedFile.open(segment.file().store(), segment.file().path(), logTag)) {
             return file.lsns(segment.ordinal(), index.batches());
+        }
+    }
+
+    /** Fails for a segment whose index omits lost batches, because a read in log order would skip them unnoticed. */
+    static void requireComplete(Segment segment) throws CorruptBatchException {
+        if (segment.isIncomplete()) {
+            throw new CorruptBatchException(segment.file().path().getFileName() + " has lost batches from LSN "
+                    + segment.firstLsn() + " to " + segment.endLsn());
         }
     }
 }

@@ -65,6 +65,7 @@ public final class IndexRepair {
             SegmentIndexBuilder builder = builder(segment.ordinal(), segments);
             scan(segment.file().store(), segment.file().path(), builder, segment.firstLsn(), logTag);
             builder.write(LogFiles.index(segment.file().path()), segment.info(), segments);
+            segment.file().suspect(); // The scan skips corrupt entries.
         }
     }
 
@@ -76,8 +77,8 @@ public final class IndexRepair {
     /** Writes a separate index file for a sorted segment. That file takes precedence over an embedded index. */
     static void sorted(Segment segment, SegmentIndexes older, int logTag, CorruptionListener corruption)
             throws IOException {
-        Rebuild rebuild = new Rebuild(corruption);
-        rebuild.read(segment, logTag, key -> rebuild.previousSegment);
+        Rebuild rebuild = new Rebuild(segment, corruption);
+        rebuild.read(logTag, key -> rebuild.previousSegment);
         rebuild.builder.write(LogFiles.index(segment.file().path()), segment.info(), older);
     }
 
@@ -90,8 +91,8 @@ public final class IndexRepair {
     static boolean compacted(Segment segment, int run, CompactedSet set, int logTag, CorruptionListener corruption)
             throws IOException {
 
-        Rebuild rebuild = new Rebuild(corruption);
-        rebuild.read(segment, logTag, key -> set.previous(run, segment.ordinal(), key));
+        Rebuild rebuild = new Rebuild(segment, corruption);
+        rebuild.read(logTag, key -> set.previous(run, segment.ordinal(), key));
         if (rebuild.batches > 0) {
             rebuild.builder.write(LogFiles.index(segment.file().path()), segment.info(), set);
         }
@@ -100,18 +101,20 @@ public final class IndexRepair {
 
     private static final class Rebuild implements SortedFile.Visitor {
 
+        private final Segment segment;
         private final CorruptionListener corruption;
         private SortedIndexBuilder builder;
         private PartitionKey key;
         private int previousSegment = -1;
         private int batches;
 
-        Rebuild(CorruptionListener corruption) {
+        Rebuild(Segment segment, CorruptionListener corruption) {
+            this.segment = segment;
             this.corruption = corruption;
         }
 
         /** Adds the file's batches to a new builder, in the format that the file has. */
-        void read(Segment segment, int logTag, SegmentIndexBuilder.PreviousSegment previous) throws IOException {
+        void read(int logTag, SegmentIndexBuilder.PreviousSegment previous) throws IOException {
             SegmentFile file = segment.file();
             boolean packed = SortedFile.isPacked(file.store(), file.path(), logTag);
             builder = new SortedIndexBuilder(segment.ordinal(), previous, packed);
@@ -132,6 +135,7 @@ public final class IndexRepair {
 
         @Override
         public void onCorruption(long position, String reason) {
+            segment.onIncomplete();
             corruption.found(position, reason);
         }
     }

@@ -63,6 +63,7 @@ public final class LogRecovery {
     private Checkpoint.Position from;
     private SegmentManifest manifest;
     private EntryReplay replay;
+    private boolean rejectedCheckpoint;
     /**
      * The newest segment with an index file. Index files link only to index files, so all older segments need one too.
      */
@@ -75,6 +76,7 @@ public final class LogRecovery {
      * @param replayedBytes the size of the entries after the loaded checkpoint
      * @param manifest the manifest of sorted segments
      * @param lost the flushed entries that are missing
+     * @param damage describes the entries or state that only another replica can restore
      */
     public record Recovered(
             LogTables tables,
@@ -84,6 +86,7 @@ public final class LogRecovery {
             long replayedBytes,
             SegmentManifest manifest,
             Optional<LostEntries> lost,
+            Optional<String> damage,
             DeletedRanges deleted,
             OpenArchive archive) {}
 
@@ -202,8 +205,19 @@ public final class LogRecovery {
                 replay.bytes(),
                 manifest,
                 report.lost(),
+                damage(nextLsn),
                 deleted,
                 archived.archive());
+    }
+
+    private Optional<String> damage(long nextLsn) {
+        if (rejectedCheckpoint && from.lsn() == 0 && segments.startLsn(nextLsn) > 0) {
+            return Optional.of("all checkpoints were corrupt, and the log no longer has the entries that rebuild them");
+        }
+        return report.lost()
+                .filter(gap -> gap.toLsn() > gap.fromLsn())
+                .map(gap -> "the entries from LSN " + gap.fromLsn() + " to " + gap.toLsn() + " are incomplete: "
+                        + gap.reason());
     }
 
     private void addLost(Collection<SegmentManifest.Lost> lost) throws IOException {
@@ -289,6 +303,7 @@ public final class LogRecovery {
                 return;
             }
             loaded.corruption().ifPresent(reason -> report.corruption(0, 0, path, 0, "checkpoint: " + reason));
+            rejectedCheckpoint = true;
             Files.deleteIfExists(path);
         }
         tables = new LogTables(budget, producerSeed);

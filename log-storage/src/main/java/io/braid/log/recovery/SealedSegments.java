@@ -80,6 +80,7 @@ final class SealedSegments {
                     continue;
                 }
                 if (Files.size(file) < segment.endPosition()) {
+                    segment.onIncomplete();
                     corruption.found(Files.size(file), "a compacted segment is truncated");
                 }
 
@@ -152,6 +153,9 @@ final class SealedSegments {
     void checkLength(Segment segment, long replayedTo) throws IOException {
         long bytes = Files.size(segment.file().path());
         if (bytes < segment.endPosition()) {
+            if (segment.isSorted()) {
+                segment.onIncomplete(); // The embedded index was cut off too.
+            }
             String held = HeldBatches.describe(segment.index(), bytes, Long.MAX_VALUE);
             report.lost(
                     replayedTo >= 0 ? replayedTo : endOfIntact(segment),

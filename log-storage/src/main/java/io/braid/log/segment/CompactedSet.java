@@ -238,4 +238,14 @@ public final class CompactedSet implements CompactedSegments {
         Segment segment = get(ordinal);
         return segment == null ? Optional.empty() : segment.indexUnlessDeleted();
     }
+
+    /** Returns whether a segment has lost batches, so that a gap in the offsets need not be the result of compaction. */
+    public boolean isIncomplete() {
+        for (Member member : members()) {
+            if (member.segment().isIncomplete()) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * One file of the log. A segment is <em>active</em> while entries are appended, <em>rolled</em> when it is complete but
@@ -58,10 +59,12 @@ public final class Segment {
     /** Whether a merge found the segment corrupt. Set by the shard thread. */
     private volatile boolean corrupt;
 
-    /** The CRC32C of a sealed segment's file, or {@link #NO_CRC} until it is first needed. */
+    /** The CRC32C of a sealed segment's verified file, or {@link #NO_CRC} until it is first needed. */
     private volatile long fileCrc = NO_CRC;
 
-    private volatile boolean verified;
+    /** Whether the index was rebuilt from a corrupt file, and therefore omits batches. */
+    private volatile boolean incomplete;
+
     private volatile long deletedByMs = Long.MAX_VALUE;
     private volatile InMemory inMemory;
     private volatile SegmentInfo info;
@@ -190,6 +193,21 @@ public final class Segment {
     /** Marks the segment as corrupt. Must be called on the shard thread. */
     public void onCorrupt() {
         corrupt = true;
+    }
+
+    /** Allows merges again, after the file was found intact. Any thread. */
+    public void onRepaired() {
+        corrupt = false;
+    }
+
+    /** Returns whether the index omits batches that were lost. */
+    public boolean isIncomplete() {
+        return incomplete;
+    }
+
+    public void onIncomplete() {
+        incomplete = true;
+        file.suspect();
     }
 
     /** Requires the segment to be rewritten through a filter, or deleted, however little space that frees. Any thread. */
@@ -337,7 +355,8 @@ public final class Segment {
         return index;
     }
 
-    private void onIndexCorrupt() {
+    /** Has the index rebuilt. Any thread. */
+    public void onIndexCorrupt() {
         indexHealth = IndexHealth.CORRUPT;
     }
 
@@ -359,25 +378,17 @@ public final class Segment {
                 "segment " + ordinal + (replaced ? " was merged" : deleted ? " was deleted" : " was closed"));
     }
 
-    public boolean hasFileCrc() {
-        return fileCrc != NO_CRC;
+    public void forgetFileCrc() {
+        fileCrc = NO_CRC;
     }
 
-    public int fileCrc() {
-        return (int) fileCrc;
+    public OptionalInt fileCrc() {
+        long crc = fileCrc;
+        return crc == NO_CRC ? OptionalInt.empty() : OptionalInt.of((int) crc);
     }
 
     public void fileCrc(int crc32c) {
         fileCrc = Integer.toUnsignedLong(crc32c);
-    }
-
-    /** Returns whether all entries were intact after {@link #fileCrc} had been computed. */
-    public boolean isVerified() {
-        return verified;
-    }
-
-    public void onVerified() {
-        verified = true;
     }
 
     /** Releases the files. Readers that have retained them can continue. */

@@ -40,8 +40,7 @@ public final class SegmentFile implements FileSource {
     private volatile Path path;
     private volatile RangeReader reader;
     private volatile FileMapping mapping;
-    /** The batches verified since the file was opened, or null as long as all data comes from this process's writes. */
-    private volatile CheckedBatches checked;
+    private volatile boolean suspect;
 
     private final Object forcing = new Object();
     private IOException forceFailure; // guarded by forcing
@@ -61,11 +60,8 @@ public final class SegmentFile implements FileSource {
         return new SegmentFile(store, path, true, false);
     }
 
-    /** Returns a sealed file. Each batch is verified on its first read. */
     public static SegmentFile sealed(SegmentStore store, Path path) {
-        SegmentFile file = new SegmentFile(store, path, false, false);
-        file.requireVerification();
-        return file;
+        return new SegmentFile(store, path, false, false);
     }
 
     /** Returns a placeholder for a file that is missing although its segment was not deleted. Every read fails. */
@@ -78,19 +74,17 @@ public final class SegmentFile implements FileSource {
         return missing;
     }
 
-    /** Starts verifying each batch on its first read, because data may now come from disk. */
-    public void requireVerification() {
-        if (checked == null) {
-            checked = new CheckedBatches();
-        }
+    /** Requests a check of the entire file, because a read has found corruption or failed. */
+    public void suspect() {
+        suspect = true;
     }
 
-    /**
-     * Returns the verified batches, or null if none needs verification because this process wrote them and they are
-     * still in memory.
-     */
-    public CheckedBatches checked() {
-        return checked;
+    public boolean isSuspect() {
+        return suspect;
+    }
+
+    public void clearSuspicion() {
+        suspect = false;
     }
 
     public Path path() {
@@ -102,9 +96,20 @@ public final class SegmentFile implements FileSource {
         return store;
     }
 
-    /** Returns the exception for a corrupt batch, after making the next read of an archived segment use the store. */
+    /** Returns the exception for corrupt bytes. Marks the file as suspect, and makes an archived segment's next read use the store. */
     public CorruptBatchException corrupt(String message) {
-        CorruptBatchException corrupt = new CorruptBatchException(message);
+        return corrupt(new CorruptBatchException(message));
+    }
+
+    /** Like {@link #corrupt(String)}, for a batch with known offsets. */
+    public CorruptBatchException corrupt(long position, long baseOffset, long lastOffset) {
+        return corrupt(new CorruptBatchException(
+                baseOffset, lastOffset, path.getFileName() + " has no valid batch at position " + position));
+    }
+
+    private CorruptBatchException corrupt(CorruptBatchException corrupt) {
+        suspect();
+
         try {
             store.discardCopy();
         } catch (IOException e) {
@@ -129,6 +134,7 @@ public final class SegmentFile implements FileSource {
         try {
             return openReader();
         } catch (IOException e) {
+            suspect();
             if (missing) {
                 throw new CorruptBatchException(path.getFileName() + " is missing");
             }
@@ -283,15 +289,17 @@ public final class SegmentFile implements FileSource {
     /** Fills {@code target} from {@code position}. Blocks if the pages are not in memory. */
     public void readFully(ByteBuffer target, long position) throws IOException {
         long end = position + target.remaining();
-        if (!reader().read(target, position)) {
-            throw new CorruptBatchException(path.getFileName() + " ends before position " + end);
+        RangeReader open = reader();
+        boolean complete = false;
+        try {
+            complete = open.read(target, position);
+        } finally {
+            if (!complete && isUsable(open)) {
+                suspect();
+            }
         }
-    }
-
-    /** Loads a range into the page cache in small chunks. Blocks. */
-    public void load(long position, long length) throws IOException {
-        for (long done = 0; done < length; ) {
-            done += readPiece(position + done, length - done).limit();
+        if (!complete) {
+            throw new CorruptBatchException(path.getFileName() + " ends before position " + end);
         }
     }
 

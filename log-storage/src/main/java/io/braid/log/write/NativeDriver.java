@@ -4,6 +4,8 @@ import io.braid.log.disk.CLibrary;
 import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DocumentQueue;
+import io.braid.log.disk.LocalFile;
+import io.braid.log.disk.RangeReader;
 import io.braid.log.files.Preallocation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,6 +50,11 @@ public final class NativeDriver implements DiskDriver {
     @Override
     public CachedPages openCached(Path file) {
         return file.toFile().length() < MIN_CACHED_BYTES ? CachedPages.NONE : NoWaitReads.open(file);
+    }
+
+    @Override
+    public RangeReader openUncached(Path file) throws IOException {
+        return LocalFile.openDirect(file);
     }
 
     /** The required functions of the C library. */

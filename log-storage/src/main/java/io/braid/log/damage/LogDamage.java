@@ -1,0 +1,212 @@
+package io.braid.log.damage;
+
+import io.braid.log.compact.CompactionBudget;
+import io.braid.log.damage.SegmentCheck.Findings;
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.disk.IoTask;
+import io.braid.log.disk.RangeReader;
+import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.disk.SegmentStore;
+import io.braid.log.files.LogContext;
+import io.braid.log.index.BatchLocation;
+import io.braid.log.segment.Segment;
+import io.braid.protocol.records.BatchHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The known corruption in a log's local segments. Thread-safe.
+ *
+ * <p>Code that reads corrupt bytes only marks the file as {@linkplain io.braid.log.segment.SegmentFile#suspect suspect}. The log's
+ * maintenance then seals the segment if necessary, and {@linkplain #check checks} the entire file. The findings last until the file
+ * is patched, deleted or replaced. They are not stored, because the scrub finds them again after a restart.
+ */
+public final class LogDamage {
+    /** The pause before a file that was suspected wrongly is checked again. */
+    private static final long RECHECK_MS = 5000;
+
+    private static final int DESCRIBED = 8;
+
+    /** Runs a task while the log is neither closed nor truncated. */
+    public interface WhileOpen {
+        void run(IoTask task) throws IOException;
+    }
+
+    private final LogContext context;
+    private final IntSupplier logTag;
+    private final WhileOpen whileOpen;
+    private final Map<Segment, Findings> found = new LinkedHashMap<>();
+    /** Serializes checks and patches, so that a check cannot list a batch that was just patched. */
+    private final Object checking = new Object();
+
+    private Optional<String> loss = Optional.empty();
+    private Segment lastSuspect;
+    private long lastSuspectMs;
+
+    public LogDamage(LogContext context, IntSupplier logTag, WhileOpen whileOpen) {
+        this.context = context;
+        this.logTag = logTag;
+        this.whileOpen = whileOpen;
+    }
+
+    /** Sets the entries or state that the last recovery could not restore. */
+    public synchronized void onRecovered(Optional<String> lost) {
+        loss = lost;
+    }
+
+    public synchronized boolean isDamaged() {
+        return loss.isPresent() || !current().isEmpty();
+    }
+
+    /** Returns whether some corruption is beyond patches, so that only a copy of another replica's log repairs this one. */
+    public synchronized boolean needsCopy() {
+        return loss.isPresent()
+                || current().values().stream().anyMatch(file -> file.batches().isEmpty());
+    }
+
+    /** Returns corrupt batches that {@link #patch} can replace. */
+    public synchronized List<DamagedBatch> batches(int max) {
+        return current().values().stream()
+                .flatMap(file -> file.batches().stream())
+                .limit(max)
+                .toList();
+    }
+
+    /** Names the first corrupt files and offsets in one line, which is empty if the log is not damaged. */
+    public synchronized String describe() {
+        List<String> parts = new ArrayList<>(loss.stream().toList());
+        current()
+                .forEach((segment, file) -> parts.add(segment.file().path().getFileName() + " at position "
+                        + file.position() + ": " + describe(file)));
+        return firstOf(parts, "; ");
+    }
+
+    private static String describe(Findings file) {
+        return file.batches().isEmpty() ? file.reason() : firstOf(file.batches(), ", ") + " are corrupt";
+    }
+
+    private static String firstOf(List<?> parts, String separator) {
+        return parts.stream().limit(DESCRIBED).map(String::valueOf).collect(Collectors.joining(separator))
+                + (parts.size() > DESCRIBED ? " and " + (parts.size() - DESCRIBED) + " more" : "");
+    }
+
+    public synchronized boolean isDamaged(Segment segment) {
+        return found.containsKey(segment);
+    }
+
+    private Map<Segment, Findings> current() {
+        found.keySet().removeIf(Segment::isDropped);
+        return found;
+    }
+
+    /** Returns the check of a suspect segment, if it is due. */
+    public Optional<IoTask> checkDue(Segment segment, long nowMs) {
+        return segment.file().isSuspect() && segment.isSealed() && startsCheck(segment, nowMs)
+                ? Optional.of(() -> check(segment))
+                : Optional.empty();
+    }
+
+    private synchronized boolean startsCheck(Segment segment, long nowMs) {
+        if (isDamaged(segment) || (segment == lastSuspect && Math.abs(nowMs - lastSuspectMs) < RECHECK_MS)) {
+            return false;
+        }
+        lastSuspect = segment;
+        lastSuspectMs = nowMs;
+        return true;
+    }
+
+    /** Reads a sealed segment from the page cache and from the disk, either of which may be corrupt, and replaces its findings. Blocks. */
+    public void check(Segment segment) throws IOException {
+        synchronized (checking) {
+            segment.file().clearSuspicion();
+            Path path = segment.file().path();
+            SegmentStore disk = new UncachedStore(context.directory().driver(), CompactionBudget.UNLIMITED);
+            for (SegmentStore store : List.of(segment.file().store(), disk)) {
+                SegmentCheck check = new SegmentCheck(store, path, logTag.getAsInt());
+                if (!check.isIntact(segment)) {
+                    onFound(segment, check.findings(segment));
+                    return;
+                }
+            }
+            onIntact(segment);
+        }
+    }
+
+    private synchronized void onFound(Segment segment, Findings file) {
+        lastSuspect = null;
+        if (!segment.isDropped() && !file.equals(found.put(segment, file))) {
+            context.onCorruption(
+                    segment.firstLsn(), segment.endLsn(), segment.file().path(), file.position(), describe(file));
+        }
+    }
+
+    private synchronized void onIntact(Segment segment) {
+        if (found.remove(segment) != null) {
+            segment.onRepaired();
+        }
+    }
+
+    /**
+     * Durably replaces a corrupt batch. After a file's last patch, the file is checked again, which may reveal corruption between its
+     * batches. Blocks.
+     *
+     * @param copy another replica's batch between position and limit; not modified
+     * @return false if the copy is corrupt or is not this log's version of the batch, for example after a different compaction; true
+     *     if the batch is no longer listed
+     * @throws SegmentDeletedException if the log is closed or being truncated
+     */
+    public boolean patch(DamagedBatch batch, ByteBuffer copy) throws IOException {
+        ByteBuffer bytes = copy.slice();
+        if (bytes.remaining() != batch.at().sizeBytes() || !batch.at().isIntact(bytes, 0)) {
+            return false;
+        }
+        whileOpen.run(() -> {
+            synchronized (checking) {
+                Segment segment = segmentOf(batch).orElse(null);
+                if (segment != null && (!segment.isCompacted() || resembles(segment, batch.at(), bytes))) {
+                    DurableFiles.overwrite(segment.file().path(), batch.at().position(), bytes);
+                    if (!removeUnlessLast(segment, batch)) {
+                        check(segment);
+                    }
+                }
+            }
+        });
+        return segmentOf(batch).isEmpty();
+    }
+
+    private synchronized Optional<Segment> segmentOf(DamagedBatch batch) {
+        return current().keySet().stream()
+                .filter(segment -> found.get(segment).batches().contains(batch))
+                .findFirst();
+    }
+
+    /** Compares a copy with the remains of a compacted batch, because two replicas can keep different records of the same size. */
+    private static boolean resembles(Segment segment, BatchLocation at, ByteBuffer copy) throws IOException {
+        ByteBuffer own = ByteBuffer.allocate(at.sizeBytes());
+        try (RangeReader reader = segment.file().store().open(segment.file().path())) {
+            reader.read(own, at.position());
+        }
+        int covered = BatchHeader.CRC_COVERED_FROM;
+        return BatchHeader.crc(own.clear(), 0) == BatchHeader.crc(copy, 0)
+                || own.position(covered).equals(copy.duplicate().position(covered));
+    }
+
+    private synchronized boolean removeUnlessLast(Segment segment, DamagedBatch batch) {
+        Findings file = found.get(segment);
+        List<DamagedBatch> rest = file == null
+                ? List.of()
+                : file.batches().stream().filter(other -> !other.equals(batch)).toList();
+        if (!rest.isEmpty()) {
+            found.put(segment, new Findings(rest.get(0).at().position(), file.reason(), rest));
+        }
+        return !rest.isEmpty();
+    }
+}
