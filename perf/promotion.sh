@@ -16,7 +16,7 @@ trap 'stop; rm -rf "$work"' EXIT
 
 start() { # NAME; sets $address
   BRAID_HEAP=1g "$braid" start --data "$work/$1" --set listeners=PLAINTEXT://127.0.0.1:0 --set controller.listener=127.0.0.1:0 \
-    --set admin.listener=127.0.0.1:0 --set "mirror.promotion.quiet.ms=${QUIET_MS:-0}" > "$work/$1.log" 2>&1 &
+    --set admin.listener=127.0.0.1:0 --set flush=replicated --set "mirror.promotion.quiet.ms=${QUIET_MS:-0}" > "$work/$1.log" 2>&1 &
   pids+=($!)
   until grep -qs '^braid ready' "$work/$1.log"; do
     kill -0 $! || { cat "$work/$1.log" >&2; exit 1; }

@@ -55,7 +55,7 @@ func (b *braid) configure(s *session, directories []string) (nodes []*process, e
 		voters = append(voters, fmt.Sprintf("%d@%s:%d", i+1, address(2), ports[3]))
 		node := &process{directory: directory, readyText: "braid ready", environment: []string{"BRAID_BUILD=off", "BRAID_HEAP=" + s.heap},
 			command: []string{s.braid, "start", "--data", filepath.Join(directory, "data")}}
-		for _, setting := range append([]string{fmt.Sprint("node.id=", i+1), "listeners=PLAINTEXT://" + address(0), "admin.listener=" + address(1),
+		for _, setting := range append([]string{fmt.Sprint("node.id=", i+1), "flush=replicated", "listeners=PLAINTEXT://" + address(0), "admin.listener=" + address(1),
 			"controller.listener=" + address(2), "raft.listener=" + address(3), "inter.broker.listener=" + address(4)}, s.settings...) {
 			node.command = append(node.command, "--set", setting)
 		}

@@ -3,6 +3,7 @@ package io.braid.broker;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.component.Component;
+import io.braid.broker.config.StrictestDurability;
 import io.braid.broker.coordinator.CoordinatorMemory;
 import io.braid.broker.coordinator.ThreadTimer;
 import io.braid.broker.coordinator.Workers;
@@ -111,6 +112,8 @@ final class CoordinatorRole implements Component {
                 node.internalPools(),
                 node.metadata(),
                 (topic, partition) -> node.coordinatorLog(topic, partition, node::stateDurability),
+                node::stateDurability,
+                new StrictestDurability(node.topicSettings()),
                 held,
                 groups,
                 node.peers(),

@@ -28,7 +28,7 @@ class MirrorPlanTest {
                 Admin admin = node.admin();
                 var producer = node.producer()) {
             admin.createTopics(List.of(
-                            new NewTopic("eu.orders", 2, (short) 1).configs(Map.of("flush.ms", "5")),
+                            new NewTopic("eu.orders", 2, (short) 1).configs(Map.of("segment.jitter.ms", "5")),
                             new NewTopic("us.orders", 1, (short) 1)))
                     .all()
                     .get();
@@ -46,8 +46,8 @@ class MirrorPlanTest {
             assertThat(topics)
                     .singleElement()
                     .extracting(topic -> topic.get("settings"))
-                    .isEqualTo(Map.of("flush.ms", "5", "retention.ms", "-1"));
-            assertThat(plan.notes()).extracting(SyncNote::subject).containsExactly("flush.ms=5");
+                    .isEqualTo(Map.of("segment.jitter.ms", "5", "retention.ms", "-1"));
+            assertThat(plan.notes()).extracting(SyncNote::subject).containsExactly("segment.jitter.ms=5");
 
             MirrorPlan conflicting = new MirrorPlan(link, admin, Optional.of(admin));
             assertThat(conflicting.read(topics::add)).containsEntry("topics", 0);

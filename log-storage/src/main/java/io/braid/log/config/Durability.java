@@ -22,8 +22,16 @@ public record Durability(int minInSyncReplicas, long flushMessages) {
 
     /** Returns the size of the ISR that the write requires in a shard with this many replicas. */
     public int inSyncOf(int replicas) {
-        int byDefault = replicas >= 3 ? 2 : 1;
-        return Math.min(replicas, minInSyncReplicas == BY_REPLICAS ? byDefault : minInSyncReplicas);
+        return Math.min(replicas, minInSyncReplicas == BY_REPLICAS ? defaultInSync(replicas) : minInSyncReplicas);
+    }
+
+    public static int defaultInSync(int replicas) {
+        return replicas >= 3 ? 2 : 1;
+    }
+
+    /** Returns whether these conditions, in a shard with this many replicas, require more than others in theirs. */
+    public boolean exceeds(int replicas, Durability other, int otherReplicas) {
+        return flushMessages < other.flushMessages || inSyncOf(replicas) > other.inSyncOf(otherReplicas);
     }
 
     public boolean flushes() {

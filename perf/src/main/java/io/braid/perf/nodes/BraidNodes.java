@@ -84,6 +84,8 @@ public final class BraidNodes {
     private static Map<String, String> settings(NodeSetup setup, Ports ports, int node, Binding binding) {
         IntFunction<String> bound = kind -> binding.host(node, kind) + ":" + ports.of(node, kind);
         Map<String, String> settings = new LinkedHashMap<>(setup.settings());
+        settings.putIfAbsent(
+                "flush", "replicated"); // Kafka and the other peers acknowledge without an fsync by default.
         settings.put("node.id", Integer.toString(node));
         settings.putAll(roles(node <= MAX_CONTROLLERS ? "broker,controller" : "broker", ports, controllers(setup)));
         settings.putIfAbsent("listener.security.protocol.map", LocalCluster.CLIENTS + ":PLAINTEXT");

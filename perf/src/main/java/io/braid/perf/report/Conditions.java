@@ -67,7 +67,8 @@ record Conditions(List<Result> results) {
         page.table(settings);
         page.paragraph(
                 """
-                Both brokers acknowledge writes from the page cache. Braid fsyncs in the background from the start, whereas Kafka
+                Both brokers acknowledge writes from the page cache, without an fsync: Kafka by default, and Braid with `flush=replicated`,
+                which is not its default. Braid fsyncs in the background from the start, whereas Kafka
                 leaves disk writes to the kernel, and can therefore be faster in a short burst.""");
         note(
                 page,

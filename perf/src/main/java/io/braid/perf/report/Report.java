@@ -32,7 +32,8 @@ record Report(List<Result> results, Map<String, String> charts, String link) {
                 .paragraph(
                         """
                         This page shows one run of `perf/compare.sh`, in which Braid and Apache Kafka alternated with the same heap
-                        size. Brokers and clients shared [one machine](#conditions), so ratios mean more than absolute values.""");
+                        size. Brokers and clients shared [one machine](#conditions), so ratios mean more than absolute values.
+                        Both acknowledged writes without an fsync, which is not Braid's default.""");
         conditions.warning().ifPresent(page::paragraph);
         summary(page);
         if (!charts.isEmpty()) {

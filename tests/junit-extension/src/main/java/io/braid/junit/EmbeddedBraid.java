@@ -17,7 +17,8 @@ import java.util.concurrent.CompletionException;
  * }
  * }</pre>
  *
- * <p>To save time, the node has no initial rebalance delay and sets {@code shards.per.pool=2}. It ignores
+ * <p>To save time, the node has no initial rebalance delay and sets {@code shards.per.pool=2} and
+ * {@code flush=replicated}. It ignores
  * {@code KAFKA_*} and {@code BRAID_*} variables, derives its limits from the JVM's entire heap, and never exits the
  * JVM. Its threads are daemons and end within seconds of its shutdown, except for two of Chronicle Queue that all nodes
  * share. The first node unpacks its jars into {@code java.io.tmpdir}, where they stay if the JVM is killed.

@@ -175,7 +175,7 @@ public record ResourceConfigs(
                         .map(prefix -> topics.describeRule(set, shorter(image, prefix), dynamic).stream()
                                 .map(entry -> withEffectiveDefault(image, entry))
                                 .toList())
-                        .orElseGet(() -> topics.describe(set, TopicCreator.rules(image, resource.name()), dynamic));
+                        .orElseGet(() -> describeTopic(image, resource.name(), set, dynamic));
             case GROUP -> groups.describe(set, dynamic);
             case BROKER ->
                 brokers.describe(brokerConfigs(dynamic, resource, set)).stream()
@@ -185,6 +185,16 @@ public record ResourceConfigs(
             case BROKER_LOGGER -> loggers.describe();
             default -> List.of();
         };
+    }
+
+    private List<ConfigEntry> describeTopic(
+            ClusterImage image, String name, Map<String, String> set, DynamicConfigs dynamic) {
+        int replicas = image.topic(name)
+                .map(topic -> image.shardOf(topic, 0).settledReplicas().size())
+                .orElse(1);
+        return topics.describe(set, TopicCreator.rules(image, name), dynamic).stream()
+                .map(entry -> entry.forReplicas(replicas))
+                .toList();
     }
 
     /** Returns the rules for the proper prefixes of {@code prefix}. */

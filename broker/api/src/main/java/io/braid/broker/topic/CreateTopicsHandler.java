@@ -151,7 +151,10 @@ public record CreateTopicsHandler(
                 result.setNumPartitions(item.partitionCount())
                         .setReplicationFactor((short) item.replicationFactor())
                         .setConfigs(described.computeIfAbsent(
-                                new Described(topic.configs(), TopicCreator.rules(image, topic.name())),
+                                new Described(
+                                        topic.configs(),
+                                        TopicCreator.rules(image, topic.name()),
+                                        item.replicationFactor()),
                                 same -> describe(same, dynamic)));
             }
             response.topics().add(result);
@@ -161,14 +164,14 @@ public record CreateTopicsHandler(
     }
 
     /** The cache key for topics that have the same effective configs. */
-    private record Described(Map<String, String> own, List<PrefixRules.Rule> rules) {}
+    private record Described(Map<String, String> own, List<PrefixRules.Rule> rules, int replicas) {}
 
     private List<CreatableTopicConfigs> describe(Described topics, DynamicConfigs dynamic) {
         List<CreatableTopicConfigs> configs = new ArrayList<>();
         for (ConfigEntry entry : creator.configs().describe(topics.own(), topics.rules(), dynamic)) {
             configs.add(new CreatableTopicConfigs()
                     .setName(entry.name())
-                    .setValue(entry.value())
+                    .setValue(entry.forReplicas(topics.replicas()).value())
                     .setReadOnly(entry.readOnly())
                     .setConfigSource(entry.source().id()));
         }

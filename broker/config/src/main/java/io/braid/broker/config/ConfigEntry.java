@@ -1,5 +1,6 @@
 package io.braid.broker.config;
 
+import io.braid.log.config.Durability;
 import java.util.List;
 
 /**
@@ -57,6 +58,13 @@ public record ConfigEntry(
     /** Returns an entry for the same key whose only value is the given cluster-specific default. */
     public ConfigEntry withDefault(String text) {
         return of(key, readOnly, List.of(new Synonym(name(), text, ConfigSource.DEFAULT)));
+    }
+
+    /** Returns the entry of a topic with this many replicas, on which the default of min.insync.replicas depends. */
+    public ConfigEntry forReplicas(int replicas) {
+        return isDefault() && key.equals(TopicKeys.MIN_INSYNC_REPLICAS)
+                ? withDefault(Integer.toString(Durability.defaultInSync(replicas)))
+                : this;
     }
 
     public String name() {

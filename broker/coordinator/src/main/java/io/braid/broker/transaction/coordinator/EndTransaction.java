@@ -7,7 +7,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Processes EndTxn, which commits or aborts. The response is sent once the decision is in the log, and carries the
- * producer id and epoch to use next.
+ * producer id and epoch to use next. If the log is less durable than the records, a commit also waits for its markers.
  *
  * @param bumpsEpoch whether every transaction bumps the producer epoch (KIP-890)
  * @param freshId a new producer id, or a placeholder as in {@link InitProducer}
@@ -108,6 +108,10 @@ record EndTransaction(
     }
 
     private void respond(TransactionContext context, TransactionState state) {
+        if (context.awaitsMarkers(state)) {
+            context.awaitEnd(this);
+            return;
+        }
         boolean rotates = state.nextProducerId() != TransactionState.NO_PRODUCER;
         context.respond(reply, rotates ? new ProducerIdentity(state.nextProducerId(), (short) 0) : state.producer());
     }

@@ -69,6 +69,11 @@ final class TransactionContext extends DecisionBuilder<TransactionRecord, Transa
         core.open(request.key()).await(request, nowMs());
     }
 
+    /** See {@link TransactionCore#awaitsMarkers}. */
+    boolean awaitsMarkers(TransactionState state) {
+        return core.awaitsMarkers(state, image());
+    }
+
     /** Queues a side effect, which starts once all records written so far are committed, and never if that fails. */
     void afterCommit(Consumer<Effects> effect) {
         respond(Reply.of(effect, error -> {}), core.effects());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -29,6 +30,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     private final TransactionConfig config;
     private final Effects effects;
     private final LongSupplier stamps;
+    private final BiPredicate<ClusterImage, Participant> stricter;
     private final TransactionStates states;
     private final Map<String, OpenTransaction> open = new HashMap<>();
     private final DeadlineHeap deadlines = new DeadlineHeap();
@@ -38,12 +40,19 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     /**
      * @param stamps supplies stamps that are greater than all earlier ones, including those of previous
      *     coordinators
+     * @param stricter tests whether a participant's records may require more replicas or fsyncs than this core's log
      */
-    TransactionCore(TransactionConfig config, Effects effects, LongSupplier stamps, MemoryAccount memory) {
+    TransactionCore(
+            TransactionConfig config,
+            Effects effects,
+            LongSupplier stamps,
+            BiPredicate<ClusterImage, Participant> stricter,
+            MemoryAccount memory) {
         this.states = new TransactionStates(memory);
         this.config = config;
         this.effects = effects;
         this.stamps = stamps;
+        this.stricter = stricter;
         this.expiry = new KeySweep(config.expirationIntervalMs(), EXPIRY_IDS_PER_POLL);
     }
 
@@ -209,9 +218,15 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         transaction.onMarkerResults(responses.ended(), responses.failed(), context.nowMs());
         if (transaction.allHaveEnded()) {
             ended(context, responses.key(), state);
-        } else {
+        } else if (!awaitsMarkers(state, context.image())) {
             defer(context, responses.key(), transaction.deferrable(context.image(), context.nowMs()));
         }
+    }
+
+    /** Returns whether a commit is as durable as its records only once the participants have stored their markers. */
+    boolean awaitsMarkers(TransactionState state, ClusterImage image) {
+        return state.status() == TransactionStatus.PREPARE_COMMIT
+                && state.participants().toList().stream().anyMatch(participant -> stricter.test(image, participant));
     }
 
     /** Completes the transaction without these shards, so that a leaderless shard does not block the id. */

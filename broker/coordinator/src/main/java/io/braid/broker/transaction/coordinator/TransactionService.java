@@ -1,6 +1,7 @@
 package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.config.ConfigValues;
+import io.braid.broker.config.StrictestDurability;
 import io.braid.broker.config.TransactionKeys;
 import io.braid.broker.coordinator.CoordinatorLog;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -29,12 +30,14 @@ import io.braid.controller.PoolPolicy;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.log.config.Durability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,6 +61,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
      * @param shards the transactional state in this broker's shards
      * @param offsets the transactional offsets in this broker's groups
      * @param logs returns the log of a partition of the transaction state topic
+     * @param ofState returns the conditions for a write to the transaction state topic
+     * @param ofRecords the conditions that the records of a transaction may require
      * @param timer closed with the service
      */
     public record Node(
@@ -66,6 +71,8 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
             PoolPolicy pools,
             MetadataSource metadata,
             BiFunction<TopicImage, Integer, CoordinatorLog> logs,
+            Function<TopicImage, Durability> ofState,
+            StrictestDurability ofRecords,
             TransactionalShards shards,
             TransactionalOffsets offsets,
             PeerCalls peers,
@@ -96,7 +103,12 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
                     p,
                     node.logs().apply(topic, p),
                     node.memory(),
-                    account -> new TransactionCore(config, effects, stamps, account),
+                    account -> new TransactionCore(
+                            config,
+                            effects,
+                            stamps,
+                            (image, participant) -> isStricter(image, participant, p),
+                            account),
                     format,
                     metadata::image,
                     Workers.of(node.background()),
@@ -110,6 +122,24 @@ public final class TransactionService implements TransactionJoins, AutoCloseable
                 node.pools());
         coordinator = new TransactionCoordinator(partitions, topic, participants);
         peerHandler = new PeerHandler(metadata::image, local, this::joinLocally);
+    }
+
+    /** Compares a participant with a partition of the state topic. A shard's topics are unknown here, so any topic counts. */
+    private boolean isStricter(ClusterImage image, Participant participant, int partition) {
+        Optional<ShardImage> shard = participant.kind() == Participant.Kind.SHARD
+                ? image.shard(participant.id())
+                : image.topic(Topic.GROUP_METADATA_TOPIC_NAME).map(offsets -> image.shardOf(offsets, participant.id()));
+        Optional<TopicImage> state = image.topic(TOPIC);
+        return shard.isPresent()
+                && state.isPresent()
+                && node.ofRecords()
+                        .of(image)
+                        .exceeds(
+                                shard.get().settledReplicas().size(),
+                                node.ofState().apply(state.get()),
+                                image.shardOf(state.get(), partition)
+                                        .settledReplicas()
+                                        .size());
     }
 
     /** Executes the side effects that cores request. */

@@ -62,6 +62,7 @@ final class TransactionDriver {
     long nowMs = 1_000_000;
     long producerIds = 100;
     boolean noProducerIds;
+    boolean recordsAreStricter;
     private long stamps;
     private final ArrayDeque<TransactionRequest> next = new ArrayDeque<>();
 
@@ -93,7 +94,8 @@ final class TransactionDriver {
     }
 
     private TransactionCore newCore() {
-        return new TransactionCore(config, effects, () -> ++stamps, memory.open());
+        return new TransactionCore(
+                config, effects, () -> ++stamps, (any, participant) -> recordsAreStricter, memory.open());
     }
 
     /** Loads a new coordinator from the log and fails the requests that waited on the old one. */

@@ -97,6 +97,27 @@ class UnavailableShardTest {
         assertThat(driver.markerRequests).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void commitOfStricterRecordsIsAcknowledgedOnlyWithAllMarkers(boolean bumpsEpoch) {
+        driver.recordsAreStricter = true;
+        driver.image = image(MetadataVersion.LATEST, 1, ShardImage.NO_LEADER);
+        ProducerIdentity producer = driver.init("t").response;
+        driver.add("t", producer, LOST);
+
+        var first = driver.end("t", producer, true, bumpsEpoch);
+        retryInVain(2 * OpenTransaction.DEFER_AFTER_MS);
+        assertThat(first.error).isEqualTo(Errors.CONCURRENT_TRANSACTIONS);
+        driver.restart();
+        driver.advance(500);
+        var retry = driver.end("t", producer, true, bumpsEpoch);
+        assertThat(retry.isDone()).isFalse();
+
+        driver.acknowledgeMarkers();
+        assertThat(retry.error).isEqualTo(Errors.NONE);
+        assertThat(retry.response.epoch()).isEqualTo((short) (producer.epoch() + (bumpsEpoch ? 1 : 0)));
+    }
+
     @Test
     void idWithDeferredMarkerDoesNotExpire() {
         defer(driver.init("t").response, true);

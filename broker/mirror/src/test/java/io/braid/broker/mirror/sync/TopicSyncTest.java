@@ -43,7 +43,7 @@ class TopicSyncTest {
                 "retention.ms", "-1",
                 "retention.bytes", "-1",
                 "segment.bytes", "1073741824",
-                "flush.ms", "5",
+                "segment.jitter.ms", "5",
                 "min.insync.replicas", "1",
                 "message.format.version", "2.4-IV1",
                 "message.timestamp.difference.max.ms", "9223372036854775807");
@@ -65,7 +65,7 @@ class TopicSyncTest {
                 "2",
                 "vendor.placement",
                 "x",
-                "flush.ms",
+                "segment.jitter.ms",
                 "5",
                 "follower.replication.throttled.replicas",
                 "0:7");
@@ -73,11 +73,11 @@ class TopicSyncTest {
 
         assertThat(cluster.syncTopics())
                 .satisfiesExactly(
-                        note -> assertThat(note).startsWith("setting flush.ms=5: copied, but has no effect"),
+                        note -> assertThat(note).startsWith("setting segment.jitter.ms=5: copied, but has no effect"),
                         note -> assertThat(note).contains("min.insync.replicas=2", "replication factor 1"),
                         note -> assertThat(note).startsWith("setting remote.storage.enable=true: not copied"),
                         note -> assertThat(note).startsWith("setting vendor.placement=x: not copied"));
-        assertThat(configs("a.tiered")).containsOnlyKeys("flush.ms");
+        assertThat(configs("a.tiered")).containsOnlyKeys("segment.jitter.ms");
     }
 
     @Test

@@ -250,6 +250,16 @@ class LeadingReplicaTest {
     }
 
     @Test
+    void threeReplicasRequireTwoInSyncByDefault() throws Exception {
+        lead(5, 1);
+        assertThat(f.write(leader, TestBatches.flushed(0)).error()).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(f.write(leader, TestBatches.plain(0, 1, 1)).error()).isEqualTo(Errors.NONE);
+
+        lead(5, 1, 2);
+        assertThat(f.write(leader, TestBatches.flushed(0)).error()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
     void minInSyncReplicasIsCappedAtTheReplicaCount() throws Exception {
         lead(5, 1, 2, 3);
         PartitionAppend all = f.write(leader, TestBatches.plain(0, 1, 5));
