@@ -268,6 +268,15 @@ groups:
           summary: '{{ $labels.instance }} found a corrupt state file and reopened its shard.'
           runbook: docs/guides/troubleshoot.md#braidstaterebuilt
 
+      - alert: BraidLeaderLacksRecords
+        expr: braid_shards_refusing > 0
+        for: 0s
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has committed records that the leader of their shard lacks.'
+          runbook: docs/guides/troubleshoot.md#braidleaderlacksrecords
+
       - alert: BraidElectedWithoutLog
         expr: increase(braid_shard_missing_log_elections_total[1h]) > 0 or (braid_shard_missing_log_elections_total > 0 unless braid_shard_missing_log_elections_total offset 1h)
         for: 0s

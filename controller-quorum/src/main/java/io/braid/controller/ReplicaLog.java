@@ -8,13 +8,30 @@ import java.util.List;
  * @param shardVersion the version of the shard that the replica has applied
  * @param epochs the latest leader epochs in the log, newest first
  * @param hasGap whether entries are missing before the end of the log; without epochs, the entire log is missing
+ * @param loss what the replica may have held beyond this log
  */
-public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap) {
+public record ReplicaLog(
+        int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap, Loss loss) {
     /** The maximum number of epochs that a replica reports. */
     public static final int MAX_EPOCHS = 1024;
 
     public ReplicaLog {
         epochs = List.copyOf(epochs);
+    }
+
+    public ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap) {
+        this(brokerId, brokerEpoch, shardVersion, epochs, hasGap, Loss.NONE);
+    }
+
+    /** The evidence that a replica has acknowledged more than its log holds. */
+    public enum Loss {
+        NONE,
+        /** The log has lost its end, or the broker acknowledges entries without an fsync. */
+        POSSIBLE,
+        /** The shard's directory or some of its committed entries are gone. */
+        CERTAIN,
+        /** The broker has started without the log directory, which may come back. */
+        DIRECTORY
     }
 
     /** A leader epoch and the exclusive end of its entries. */
@@ -25,13 +42,14 @@ public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<
         return epochs.isEmpty() ? new Epoch(-1, 0) : epochs.get(0);
     }
 
-    public ReplicaLog asMissing() {
-        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, List.of(), true);
+    public ReplicaLog with(Loss evidence) {
+        boolean missing = evidence == Loss.DIRECTORY && epochs.isEmpty();
+        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, epochs, hasGap || missing, evidence);
     }
 
-    /** Returns whether the replica's log is in a directory that its broker no longer has. */
+    /** Returns whether the replica's real log may be in a directory that its broker has started without. */
     public boolean isMissing() {
-        return hasGap && epochs.isEmpty();
+        return loss == Loss.DIRECTORY || (hasGap && epochs.isEmpty());
     }
 
     /** Returns whether the other log is known to be a prefix of this log. */
@@ -55,6 +73,7 @@ public record ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<
     @Override
     public String toString() {
         return "broker " + brokerId + " epoch " + end().leaderEpoch() + " end " + end().endLsn()
-                + (isMissing() ? " without its directory" : hasGap ? " with a gap" : "");
+                + (isMissing() ? " without its directory" : hasGap ? " with a gap" : "")
+                + (loss == Loss.CERTAIN ? " after losing files" : "");
     }
 }

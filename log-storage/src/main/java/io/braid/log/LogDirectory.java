@@ -15,6 +15,7 @@ import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.LogWitness;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.disk.SharedMemory;
+import io.braid.log.files.CommitMark;
 import io.braid.log.files.DirectoryState;
 import io.braid.log.files.ExpectedFiles;
 import io.braid.log.files.LogContext;
@@ -278,6 +279,7 @@ public final class LogDirectory implements AutoCloseable {
                         () -> {
                             checkNotOpen(shardId);
                             slot.endLsn(0);
+                            new CommitMark(expected(shardId)).lower(manifest.endLsn());
                             expected(shardId).remove(ExpectedFiles.Kind.DELETED_RANGES);
                         },
                         step));
@@ -441,7 +443,7 @@ public final class LogDirectory implements AutoCloseable {
         expected(shardId).remove(ExpectedFiles.Kind.values());
     }
 
-    public boolean hasFiles(int shardId) throws IOException {
+    private boolean hasFiles(int shardId) throws IOException {
         return !DurableFiles.list(shardPath(shardId)).isEmpty();
     }
 

@@ -16,6 +16,8 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.erase.LogErasure;
+import io.braid.log.files.CommitMark;
+import io.braid.log.files.ExpectedFiles;
 import io.braid.log.files.LogContext;
 import io.braid.log.keys.KeyIndex;
 import io.braid.log.keys.KeyIndexPolicy;
@@ -89,6 +91,7 @@ public final class SharedLog implements AutoCloseable {
     private final ArchiveAccess archiveAccess;
     private final KeyIndex keyIndex;
     private final LogErasure erasure;
+    private final CommitMark commitMark;
 
     private LogTables tables;
     private SegmentSet segments;
@@ -96,6 +99,8 @@ public final class SharedLog implements AutoCloseable {
     private IntPredicate rowUsers = row -> true;
     private Optional<LostEntries> lost = Optional.empty();
     private long firstPollMs = Long.MAX_VALUE;
+    private long confirmedLsn; // The commit LSN that the replica has reported since the log was opened.
+    private boolean deleted;
 
     /**
      * Recovers the log.
@@ -112,6 +117,9 @@ public final class SharedLog implements AutoCloseable {
         this.witness = witness;
         this.producerSeed = seed;
         this.onClosed = onClosed;
+        this.commitMark = new CommitMark(context.expected());
+        this.deleted = context.expected().has(ExpectedFiles.Kind.LOG)
+                && !context.files().exists();
         ReclaimSignal reclaim = new ReclaimSignal();
         SegmentPreallocator preallocator = new SegmentPreallocator(context.directory());
         this.flusher = new GroupFlusher(
@@ -343,6 +351,25 @@ public final class SharedLog implements AutoCloseable {
         return () -> view.batchAt(baseOffset);
     }
 
+    /** Returns an LSN below which this log has held committed entries, also before it was opened. Any thread. */
+    public long markedCommitLsn() {
+        return commitMark.lsn();
+    }
+
+    /** Returns whether the log's directory was deleted, or its files end before entries that were committed and flushed. */
+    public boolean lacksCommittedEntries() {
+        return deleted || nextLsn() < commitMark.lsn();
+    }
+
+    /** Durably forgets the entries that the log lacks, because the shard has continued. Blocks only if there are any. */
+    public void acceptLoss() throws IOException {
+        commitMark.lower(nextLsn());
+        if (deleted) {
+            context.expected().remove(ExpectedFiles.Kind.LOG);
+            deleted = false;
+        }
+    }
+
     /** Returns the LSN below which entries survive a power failure. Any thread. */
     public long flushedLsn() {
         return flusher.flushedLsn();
@@ -430,7 +457,11 @@ public final class SharedLog implements AutoCloseable {
             idleCheckpoint.poll(nowMs);
         }
         expireProducers(nowMs);
-        return maintenance.next(nowMs).or(compaction.changes()::poll);
+        return maintenance.next(nowMs).or(compaction.changes()::poll).or(() -> commitMark.poll(safeLsn(), nowMs));
+    }
+
+    private long safeLsn() {
+        return Math.min(confirmedLsn, flushedLsn());
     }
 
     /** Like {@link #pollMaintenance}, but only for preallocation and flushing. Takes constant time. */
@@ -530,6 +561,7 @@ public final class SharedLog implements AutoCloseable {
      */
     public void onCommitted(long lsn) {
         applier.onCommitted(lsn);
+        confirmedLsn = lsn;
     }
 
     /**
@@ -562,6 +594,7 @@ public final class SharedLog implements AutoCloseable {
         if (lsn == nextLsn()) {
             return;
         }
+        commitMark.lower(lsn);
         witness.endLsn(lsn);
         retention.reset();
         erasure.onTruncating(lsn);
@@ -634,8 +667,11 @@ public final class SharedLog implements AutoCloseable {
         tables = recovered.tables();
         tables.eviction().users(row -> rowUsers.test(row));
         segments = recovered.segments();
-        lost = recovered.lost().or(() -> unreachedEntries(recovered.nextLsn()));
         damage().onRecovered(recovered.damage());
+        lost = recovered
+                .lost()
+                .or(() -> missingEntries(recovered.nextLsn()))
+                .or(() -> unreachedEntries(recovered.nextLsn()));
         applier.start(tables, recovered.nextLsn());
         views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
@@ -644,6 +680,19 @@ public final class SharedLog implements AutoCloseable {
         maintenance.start(recovered.manifest(), recovered.deleted());
         archive = new LogArchive(context, archiveAccess, recovered.archive());
         compaction.start();
+    }
+
+    private Optional<LostEntries> missingEntries(long nextLsn) {
+        deleted &= nextLsn == 0;
+        if (deleted) {
+            return Optional.of(new LostEntries(0, 0, "the shard's directory was deleted"));
+        }
+        if (nextLsn >= commitMark.lsn()) {
+            return Optional.empty();
+        }
+        String reason = "the log ends before its committed entries, so files were deleted or replaced by older ones";
+        context.onCorruption(nextLsn, commitMark.lsn(), context.files().directory(), 0, reason);
+        return Optional.of(new LostEntries(nextLsn, nextLsn, reason));
     }
 
     /** Reports the entries that a process appended, but that recovery did not find because the volume lost its cache. */
@@ -673,6 +722,7 @@ public final class SharedLog implements AutoCloseable {
             if (!lifecycle.hasFailed() && !tables.hasFailed()) {
                 compaction.changes().finish();
                 maintenance.finish();
+                commitMark.raise(safeLsn());
             }
         } finally {
             archive.stop();

@@ -40,14 +40,21 @@ final class AdminRole implements Component {
     private final CoordinatorRole coordinators;
     private final QuotaAccounts quotas;
     private final MoveEnvironment moves;
+    private final RecoveryRole recovery;
     private final HealthChecks health;
     private final WatchHandler watch;
 
-    AdminRole(BrokerContext node, CoordinatorRole coordinators, QuotaAccounts quotas, MoveEnvironment moves) {
+    AdminRole(
+            BrokerContext node,
+            CoordinatorRole coordinators,
+            QuotaAccounts quotas,
+            MoveEnvironment moves,
+            RecoveryRole recovery) {
         this.node = node;
         this.coordinators = coordinators;
         this.quotas = quotas;
         this.moves = moves;
+        this.recovery = recovery;
         health = node.metrics().healthChecks(node.id(), coordinators.memory()::isNearlyFull);
         watch = new WatchHandler(
                 node.metadata(), node.authorizer(), node.pools().background(), GatewayView.of(node.config()));
@@ -86,6 +93,7 @@ final class AdminRole implements Component {
                         metadata::quorum,
                         () -> Stream.of(
                                         health.issues(),
+                                        recovery.issues(),
                                         controllerCertificates(),
                                         new SecurityGaps(node.config(), metadata::image, node.runtime()::wallMs)
                                                 .issues(),

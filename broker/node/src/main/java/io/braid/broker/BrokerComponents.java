@@ -44,7 +44,6 @@ import io.braid.broker.quota.StoredLimits;
 import io.braid.broker.replication.PeerCalls;
 import io.braid.broker.replication.PeerConnections;
 import io.braid.broker.replication.PeerHighWatermarks;
-import io.braid.broker.replication.ShardRecovery;
 import io.braid.broker.schema.registry.Registry;
 import io.braid.broker.shard.ErasableShards;
 import io.braid.broker.shard.LeaderBytes;
@@ -63,7 +62,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The list of a broker's components, and the members that {@link BrokerRole} needs for the steps of its startup.
@@ -126,11 +124,13 @@ record BrokerComponents(
         list.add(new LiveSettings(node, cleaner, listeners.connections()));
 
         // Watches and background work, which end while the listeners can still send their responses.
-        list.add(new AdminRole(node, coordinators, data.quotas(), moves));
+        RecoveryRole recovery = new RecoveryRole(node);
+        list.add(new AdminRole(node, coordinators, data.quotas(), moves, recovery));
         addBackups(node, resources, coordinators.groups(), list);
         Mirroring mirroring =
                 addMirroring(node, coordinators.groups(), queues, data.fetch().skipped(), list);
         addErasures(node, resources.archive(), erasures, mirroring, list);
+        list.add(recovery);
         addMaintenance(node, list);
 
         HandlerTable handlers = list.clientHandlers(ApiDescriptors.guard(node.authorizer()));
@@ -300,14 +300,6 @@ record BrokerComponents(
     }
 
     private static void addMaintenance(BrokerContext node, Lifecycle list) {
-        ShardRecovery recovery =
-                new ShardRecovery(node.id(), node.metadata(), node.shards().replication(), node.peers());
-        LongAdder unverified = node.metrics().unverifiedLogs();
-        node.metrics()
-                .bind(
-                        Metric.MISSING_LOG_ELECTIONS,
-                        () -> recovery.missingLogElections() + node.shards().lostLogs() + unverified.sum());
-        list.add(recovery);
         list.add(new ExpiredTokens(node.id(), node.metadata(), node.values()));
         list.add(new LoadReporter(node));
         long balanceIntervalMs = node.config().quorum().balanceIntervalMs();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Empty markers outside a shard's directory, which distinguish lost files from files that never existed. A marker is created after
+ * Markers outside a shard's directory, which distinguish lost files from files that never existed. A marker is created after
  * its file and removed before it, so a crash never suggests a loss. Immutable; blocks.
  */
 public record ExpectedFiles(Path logDirectory, int shard) {
@@ -65,7 +65,7 @@ public record ExpectedFiles(Path logDirectory, int shard) {
         }
     }
 
-    private Path marker(Kind kind) {
+    Path marker(Kind kind) {
         return logDirectory.resolve(DIRECTORY).resolve(shard + kind.suffix);
     }
 }

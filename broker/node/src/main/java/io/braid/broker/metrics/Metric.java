@@ -216,6 +216,11 @@ public enum Metric {
 
     SHARDS("braid.shards", Kind.LEVEL, "shards", "The number of shards open on this node."),
     SHARDS_LED("braid.shards.led", Kind.LEVEL, "shards", "The number of shards that this broker leads."),
+    REPLICAS_REFUSING(
+            "braid.shards.refusing",
+            Kind.LEVEL,
+            "shards",
+            "The number of shards whose replica on this broker keeps committed records that the leader lacks."),
     SHARDS_RECOVERING(
             "braid.shards.recovering",
             Kind.LEVEL,

@@ -32,6 +32,7 @@ public enum Alert {
     SHARDS_RECOVERING("BraidShardsRecovering", false),
     STATE_REBUILT("BraidStateRebuilt", false),
     ELECTED_WITHOUT_LOG("BraidElectedWithoutLog", false),
+    LEADER_LACKS_RECORDS("BraidLeaderLacksRecords", true),
     SHARD_DEFECT("BraidShardDefect", false),
     KEY_INDEX_FAILS("BraidKeyIndexFails", true),
     COORDINATOR_MEMORY_LOW("BraidCoordinatorMemoryLow", false),

@@ -12,7 +12,6 @@ import io.braid.broker.shard.FollowerShards;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.image.Endpoint;
-import io.braid.log.entry.EntryRun;
 import io.braid.protocol.network.LeasedResponse;
 import io.braid.protocol.network.ProtocolClient;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -449,17 +448,7 @@ final class FetchLane {
         int bytes = updates.entries().sizeInBytes();
         unappliedBytes += bytes;
         frame.addUser();
-        FetchResult response = new FetchResult(
-                updates.shardId(),
-                updates.error(),
-                updates.leaderId(),
-                updates.leaderEpoch(),
-                updates.commitLsn(),
-                updates.startLsn(),
-                updates.endLsn(),
-                updates.divergence(),
-                new EntryRun(updates.firstLsn(), updates.endLsn(), updates.entries()),
-                updates.flush());
+        FetchResult response = FetchResult.of(updates);
         Consumer<FollowerPosition> next = position -> {
             frame.userDone();
             loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying));

@@ -281,19 +281,7 @@ final class LeaderSession {
 
     private void add(ServedShard shard, FetchResult response) {
         pendingBytes += response.entries().sizeInBytes();
-        pending.add(new ShardUpdate(
-                shard.shardId,
-                shard.attempt,
-                response.error(),
-                response.leaderId(),
-                response.leaderEpoch(),
-                response.commitLsn(),
-                response.startLsn(),
-                response.divergence(),
-                response.entries().firstLsn(),
-                response.entries().endLsn(),
-                response.entries().entries(),
-                response.flush()));
+        pending.add(response.toUpdate(shard.attempt));
     }
 
     private void onCommitsDue() {

@@ -4,12 +4,18 @@ import io.braid.broker.component.Component;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.operator.Alert;
+import io.braid.broker.operator.HealthIssue;
+import io.braid.broker.operator.SimilarIssues;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicaLogRequest;
 import io.braid.broker.peer.ReplicaLogResponse;
+import io.braid.broker.peer.ReplicaTailRequest;
+import io.braid.broker.peer.ReplicaTailResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.replica.LogComparison;
+import io.braid.controller.MetadataVersion;
 import io.braid.controller.ReplicaLog;
 import io.braid.controller.UncleanElections;
 import io.braid.image.ClusterImage;
@@ -19,8 +25,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,27 +46,46 @@ public final class ShardRecovery implements Component {
     private final MetadataSource metadata;
     private final ShardReplication shards;
     private final PeerCalls peers;
+    private final TailCopies tails;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Map<Integer, LogComparison.Outcome> logged = new ConcurrentHashMap<>();
     private final LongAdder missingLogElections = new LongAdder();
     private volatile long uncleanElections;
 
-    public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, PeerCalls peers) {
+    public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, PeerCalls peers, Executor reads) {
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
         this.peers = peers;
+        this.tails = new TailCopies(shards, peers, reads);
     }
 
     @Override
     public void addTo(PeerHandlers handlers) {
         handlers.respond(ReplicationApis.REPLICA_LOG, ReplicaLogRequest.class, this::describe);
+        handlers.respond(
+                ReplicationApis.REPLICA_TAIL,
+                ReplicaTailRequest.class,
+                request -> isOwn(request.clusterId())
+                        ? tails.serve(request)
+                        : CompletableFuture.completedFuture(new ReplicaTailResponse()));
+    }
+
+    private boolean isOwn(String clusterId) {
+        return clusterId.equals(metadata.image().clusterId());
     }
 
     private CompletableFuture<ReplicaLogResponse> describe(ReplicaLogRequest request) {
-        return request.clusterId().equals(metadata.image().clusterId())
-                ? localLog(request.shardId()).thenApply(ReplicaLogResponse::new)
-                : CompletableFuture.completedFuture(new ReplicaLogResponse());
+        if (!isOwn(request.clusterId())) {
+            return CompletableFuture.completedFuture(new ReplicaLogResponse());
+        }
+        if (request.donorId() >= 0) {
+            tails.start(request.clusterId(), request.shardId(), request.donorId());
+        }
+        return metadata.runtime()
+                .completeOnTimeout(shards.describeLog(request.shardId()), Optional.empty(), TIMEOUT.toMillis())
+                .thenApply(log ->
+                        new ReplicaLogResponse(log, log.map(ReplicaLog::loss).orElse(ReplicaLog.Loss.NONE)));
     }
 
     /** Starts the periodic check. Call once the broker is serving. */
@@ -70,6 +97,25 @@ public final class ShardRecovery implements Component {
     /** Returns the number of elections without the log of the last ISR member, which may have had more records. */
     public long missingLogElections() {
         return missingLogElections.sum() + uncleanElections;
+    }
+
+    /** Returns what each shard waits for, if this broker compares its logs. */
+    public List<HealthIssue> issues() {
+        ClusterImage image = metadata.image();
+        return SimilarIssues.first(new TreeMap<>(logged)
+                .entrySet().stream()
+                        .filter(one -> one.getValue().election().isEmpty())
+                        .filter(one -> image.shard(one.getKey())
+                                .filter(shard -> LogComparison.isDue(image, shard, self))
+                                .isPresent())
+                        .map(one -> Alert.SHARDS_OFFLINE.issue(
+                                "shard " + one.getKey(),
+                                "the shard waits for an election, because "
+                                        + one.getValue().reason(),
+                                "if that data is gone for good, compare the logs with braid shards replicas "
+                                        + one.getKey() + ", and continue with braid shards elect " + one.getKey()
+                                        + " --unclean"))
+                        .toList());
     }
 
     private void poll() {
@@ -97,21 +143,18 @@ public final class ShardRecovery implements Component {
     private CompletableFuture<List<ReplicaLog>> queryAll(ClusterImage image, ShardImage shard) {
         List<CompletableFuture<Optional<ReplicaLog>>> queries = shard.replicas().stream()
                 .filter(id -> LogComparison.isRunning(image, id))
-                .map(id -> id == self
-                        ? localLog(shard.id())
-                        : remoteLog(id, new ReplicaLogRequest(image.clusterId(), shard.id())))
+                .map(id -> query(id, new ReplicaLogRequest(image.clusterId(), shard.id(), -1)))
                 .toList();
         return Futures.all(queries)
                 .thenApply(logs -> logs.stream().flatMap(Optional::stream).toList());
     }
 
-    private CompletableFuture<Optional<ReplicaLog>> localLog(int shardId) {
-        return metadata.runtime().completeOnTimeout(shards.describeLog(shardId), Optional.empty(), TIMEOUT.toMillis());
-    }
-
-    private CompletableFuture<Optional<ReplicaLog>> remoteLog(int brokerId, ReplicaLogRequest request) {
-        return peers.send(brokerId, ReplicationApis.REPLICA_LOG, request, TIMEOUT)
-                .thenApply(response -> ((ReplicaLogResponse) response).log())
+    private CompletableFuture<Optional<ReplicaLog>> query(int brokerId, ReplicaLogRequest request) {
+        CompletableFuture<ReplicaLogResponse> response = brokerId == self
+                ? describe(request)
+                : peers.send(brokerId, ReplicationApis.REPLICA_LOG, request, TIMEOUT)
+                        .thenApply(ReplicaLogResponse.class::cast);
+        return response.thenApply(one -> one.log().map(log -> log.with(one.loss())))
                 .exceptionally(failure -> Optional.empty());
     }
 
@@ -120,7 +163,9 @@ public final class ShardRecovery implements Component {
         LogComparison.Outcome outcome = LogComparison.decide(shard, logs);
         if (!outcome.equals(logged.put(shard.id(), outcome))) {
             if (outcome.election().isPresent()) {
-                if (logs.stream().anyMatch(ReplicaLog::isMissing)) {
+                if (logs.stream()
+                        .anyMatch(log ->
+                                log.brokerId() == shard.lastKnownLeader() && log.loss() == ReplicaLog.Loss.CERTAIN)) {
                     missingLogElections.increment();
                 }
                 LOG.warn(
@@ -136,6 +181,12 @@ public final class ShardRecovery implements Component {
                         logs,
                         outcome.reason());
             }
+        }
+        ClusterImage image = metadata.image();
+        if (outcome.transfer().isPresent() && image.metadataVersion() >= MetadataVersion.FORCED_ELECTIONS) {
+            LogComparison.Transfer transfer = outcome.transfer().get();
+            return query(
+                    transfer.receiverId(), new ReplicaLogRequest(image.clusterId(), shard.id(), transfer.donorId()));
         }
         return outcome.election().map(metadata::submit).orElseGet(() -> CompletableFuture.completedFuture(null));
     }

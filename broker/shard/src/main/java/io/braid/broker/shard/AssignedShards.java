@@ -1,6 +1,7 @@
 package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.controller.ElectionHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -16,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -40,7 +40,6 @@ final class AssignedShards {
     private final Supplier<FollowListener> following;
     private final OfflineShards offline;
     private final HeldShards held;
-    private final LongAdder lostLogs = new LongAdder();
     private final Object opening = new Object(); // Held while a log is replaced, or opened for an image.
     /** The leader epoch in which each shard accepts writes; absent if it does not. */
     private final Map<Integer, Integer> leading = new ConcurrentHashMap<>();
@@ -93,9 +92,6 @@ final class AssignedShards {
 
     /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
     void apply(ClusterImage image) {
-        if (latest == null) {
-            directories.takeLostShards(image, brokerId).forEach(this::reportLost);
-        }
         latest = image;
         for (ShardImage shard : image.shards()) {
             boolean mine = isMine(shard);
@@ -121,27 +117,19 @@ final class AssignedShards {
         held.apply(image);
     }
 
-    private void reportLost(int shardId) {
-        lostLogs.increment();
-        LOG.error(
-                "event=shard_log_missing shard={} reason=\"its directory was deleted and no other replica is in sync, so the"
-                        + " shard continues without those records; stop its producers and restore it\"",
-                shardId);
-    }
-
-    long lostLogs() {
-        return lostLogs.sum();
-    }
-
-    /** Returns whether this broker was a shard's last ISR member with a directory that it no longer has. Any thread. */
-    boolean lacksDirectoryOf(int shardId) {
+    /** Returns whether the shard may have been in sync in a log directory that this broker has started without. Any thread. */
+    boolean lacksDirectoryOf(int shardId, boolean isEmpty) {
         ClusterImage image = latest;
-        return image != null
-                && image.metadataVersion() >= MetadataVersion.MISSING_LOGS
-                && image.shard(shardId)
-                        .filter(shard -> shard.lastKnownLeader() == brokerId)
-                        .isPresent()
-                && !held.contains(shardId);
+        ShardImage shard = image == null ? null : image.shard(shardId).orElse(null);
+        if (shard == null || image.metadataVersion() < MetadataVersion.MISSING_LOGS) {
+            return false;
+        }
+        if (shard.lastKnownLeader() != brokerId) {
+            return !held.contains(shardId) && !shard.adding().contains(brokerId);
+        }
+        // The mount point may hold an outdated log from an earlier start without the disk.
+        return (isEmpty && !held.contains(shardId))
+                || ElectionHistory.awaitsOtherDirectory(image, shard, directories.homeId(shardId));
     }
 
     private static boolean mayHoldLastCopies(ShardHost host) {

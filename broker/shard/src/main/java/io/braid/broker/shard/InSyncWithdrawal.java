@@ -22,6 +22,7 @@ public final class InSyncWithdrawal {
     private static final long RETRY_MS = 1000;
 
     private final int brokerId;
+    private final boolean lostAll;
     private boolean lostEntries;
     private boolean failed;
     private boolean full;
@@ -33,9 +34,11 @@ public final class InSyncWithdrawal {
      * Creates the state of one replica.
      *
      * @param lostEntries whether the log was opened without entries that it had acknowledged
+     * @param lostAll whether it is empty now, so that even the only replica of a shard must not simply continue
      */
-    public InSyncWithdrawal(int brokerId, boolean lostEntries) {
+    public InSyncWithdrawal(int brokerId, boolean lostEntries, boolean lostAll) {
         this.brokerId = brokerId;
+        this.lostAll = lostAll;
         this.lostEntries = lostEntries;
     }
 
@@ -44,7 +47,7 @@ public final class InSyncWithdrawal {
         if (newest.isPresent() && assignment.version() < newest.get().version()) {
             return;
         }
-        if (!assignment.replicated() || !assignment.inSync().contains(brokerId)) {
+        if (!(assignment.replicated() || lostAll) || !assignment.inSync().contains(brokerId)) {
             lostEntries = false;
             full = false;
         }

@@ -1,7 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.log.LogDirectory;
 import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;
@@ -39,8 +37,6 @@ public final class LogDirectories {
     private final Map<Path, Uuid> ids = new LinkedHashMap<>();
     private final Map<Uuid, LogDirectory> usable = new LinkedHashMap<>();
     private final ShardDirectoryMap homes; // guarded by itself
-    private final Set<Integer> foundAtStart = new HashSet<>();
-    private final Map<LogDirectory, List<Integer>> missingAtStart = new LinkedHashMap<>();
     private final Set<Uuid> reportedFailed = new HashSet<>(); // Owned by the polling thread.
 
     /**
@@ -75,11 +71,7 @@ public final class LogDirectories {
         boolean changed = homes.directories(places);
         Map<Integer, Uuid> found = new TreeMap<>();
         for (LogDirectory directory : this.usable.values()) {
-            missingAtStart.put(directory, directory.missingShards());
             for (int shard : directory.shardsOnDisk()) {
-                if (directory.hasFiles(shard)) {
-                    foundAtStart.add(shard);
-                }
                 Uuid other = found.putIfAbsent(shard, directory.directoryId());
                 if (other != null) {
                     throw new IOException("shard " + shard + " exists in more than one directory of log.dirs: "
@@ -90,6 +82,16 @@ public final class LogDirectories {
             }
         }
 
+        for (LogDirectory directory : this.usable.values()) {
+            for (int shard : directory.missingShards()) {
+                if (found.computeIfAbsent(shard, any -> directory.directoryId()).equals(directory.directoryId())) {
+                    LOG.error("event=shard_log_missing shard={} directory={}", shard, directory.path());
+                    changed |= homes.put(shard, directory.directoryId());
+                } else {
+                    directory.forget(shard); // An operator has moved it to another directory.
+                }
+            }
+        }
         if (changed) {
             save();
         }
@@ -119,36 +121,6 @@ public final class LogDirectories {
             if (!directory.failed()) {
                 directory.note(HOMES_NOTE, text);
             }
-        }
-    }
-
-    /**
-     * Returns the shards whose files were deleted before this start, if this broker is their only replica or
-     * their last in-sync replica. Later calls return no shards.
-     *
-     * @param image an image in which the broker has registered but is still fenced
-     */
-    List<Integer> takeLostShards(ClusterImage image, int brokerId) {
-        List<Integer> self = List.of(brokerId);
-        List<Integer> missing =
-                missingAtStart.values().stream().flatMap(List::stream).toList();
-        missingAtStart.forEach((directory, shards) -> shards.forEach(shard -> forget(directory, shard)));
-        missingAtStart.clear();
-        return missing.stream()
-                .filter(id -> !foundAtStart.contains(id))
-                .distinct()
-                .flatMap(id -> image.shard(id).stream())
-                .filter(shard -> shard.isr().equals(self) || shard.replicas().equals(self))
-                .map(ShardImage::id)
-                .sorted()
-                .toList();
-    }
-
-    private static void forget(LogDirectory directory, int shard) {
-        try {
-            directory.forget(shard);
-        } catch (IOException e) {
-            LOG.warn("event=missing_shard_not_forgotten shard={} reason=\"{}\"", shard, e.toString());
         }
     }
 
@@ -318,7 +290,7 @@ public final class LogDirectories {
     }
 
     /** Returns the directory of a shard, and assigns one if it has none. */
-    private Uuid homeId(int shardId) {
+    Uuid homeId(int shardId) {
         synchronized (homes) {
             Optional<Uuid> known = homes.home(shardId);
             if (known.isPresent()) {

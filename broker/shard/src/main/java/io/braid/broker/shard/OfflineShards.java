@@ -29,7 +29,7 @@ final class OfflineShards {
     /** Applies a newer assignment that names this broker as a replica. */
     synchronized void onImage(ShardAssignment assignment) {
         InSyncWithdrawal withdrawal = withdrawals.computeIfAbsent(assignment.shardId(), id -> {
-            InSyncWithdrawal created = new InSyncWithdrawal(brokerId, false);
+            InSyncWithdrawal created = new InSyncWithdrawal(brokerId, false, false);
             created.onFailed();
             return created;
         });

@@ -3,9 +3,11 @@ package io.braid.broker.shard;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.controller.ReplicaLog;
+import io.braid.log.config.FlushMode;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryRun;
+import io.braid.log.entry.LostEntries;
 import io.braid.log.entry.RunRows;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
@@ -29,6 +31,7 @@ final class ReplicaFollowing extends ShardComponent {
 
     private final FetchNotifier notifier;
     private final LoadQueue<Received> loading;
+    private volatile boolean refusing;
 
     /** @param deferred whether the response's entries were dropped to wait for a flush */
     private record Received(FetchResult response, boolean deferred, Consumer<FollowerPosition> next) {}
@@ -55,13 +58,53 @@ final class ReplicaFollowing extends ShardComponent {
 
     /** See {@link ShardReplication#describeLog}. */
     Optional<ReplicaLog> describeLog() {
-        return host.offline() ? Optional.empty() : replica.describeLog(hasGap());
+        return host.offline()
+                ? Optional.empty()
+                : replica.describeLog(hasGap()).map(described -> described.with(loss()));
+    }
+
+    private ReplicaLog.Loss loss() {
+        if (log.lacksCommittedEntries()) {
+            return ReplicaLog.Loss.CERTAIN;
+        }
+        boolean whole = log.lostEntries().isEmpty() && context.config().flush() == FlushMode.GROUP;
+        return whole ? ReplicaLog.Loss.NONE : ReplicaLog.Loss.POSSIBLE;
     }
 
     private boolean hasGap() {
+        return gapEndLsn() > 0;
+    }
+
+    /** Returns the end of the entries that are missing before the end of the log, or 0. */
+    long gapEndLsn() {
         return log.lostEntries()
                 .filter(lost -> lost.toLsn() > lost.fromLsn() && lost.fromLsn() < replica.nextLsn())
-                .isPresent();
+                .map(LostEntries::toLsn)
+                .orElse(0L);
+    }
+
+    /** Returns why the log is not a complete replica of the leader's, or "". */
+    String problem() {
+        if (host.offline()) {
+            return "the log is offline";
+        }
+        if (replica.refusesLeader()) {
+            return "it has committed records that the leader lacks";
+        }
+        return hasGap() || log.lacksCommittedEntries()
+                ? log.lostEntries().map(LostEntries::reason).orElse("")
+                : "";
+    }
+
+    void tick() {
+        if (refusing != replica.refusesLeader()) {
+            refusing = replica.refusesLeader();
+        }
+    }
+
+    /** Returns whether the replica has recently refused to discard committed entries. Any thread. */
+    boolean isRefusing() {
+        return refusing;
     }
 
     /**
@@ -131,16 +174,21 @@ final class ReplicaFollowing extends ShardComponent {
             host.goOffline(e);
             return position();
         }
-        if (fitted && replica.position().error() == Errors.OFFSET_OUT_OF_RANGE) {
-            LOG.error(
-                    "event=committed_entries_missing_at_leader shard={} leader={} epoch={} committed={} end={}",
-                    host.shardId(),
-                    response.leaderId(),
-                    response.leaderEpoch(),
-                    replica.commitLsn(),
-                    replica.nextLsn());
+        if (fitted && replica.position().error() != Errors.NONE) {
+            logMissingAtLeader();
         }
         host.onReplicated();
         return position();
+    }
+
+    private void logMissingAtLeader() {
+        LOG.error(
+                "event=committed_entries_missing_at_leader shard={} leader={} epoch={} committed={} end={} action={}",
+                host.shardId(),
+                replica.position().leaderId(),
+                replica.leaderEpoch(),
+                Math.max(replica.commitLsn(), log.markedCommitLsn()),
+                replica.nextLsn(),
+                replica.refusesLeader() ? "keep" : "replace");
     }
 }

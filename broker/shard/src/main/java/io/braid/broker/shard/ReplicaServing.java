@@ -50,7 +50,8 @@ final class ReplicaServing extends ShardComponent {
 
     /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
     void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
-        if (host.offline()) {
+        if (host.offline()
+                || (!replica.leads() && fetch.fetchLsn() < host.following().gapEndLsn())) {
             response.accept(replica.respond(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
             return;
         }

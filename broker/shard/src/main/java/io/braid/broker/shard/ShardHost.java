@@ -11,6 +11,7 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.broker.transaction.TransactionJoins;
 import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.disk.LogFullException;
@@ -136,7 +137,9 @@ final class ShardHost {
         this.appends = new ShardAppends(this, followed);
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
-                context.config().brokerId(), log.lostEntries().isPresent());
+                context.config().brokerId(),
+                log.lostEntries().isPresent(),
+                log.lacksCommittedEntries() && log.nextLsn() == 0);
         this.inSync = new InSyncChanges(this, withdrawal);
         this.maintenance = new LogMaintenance(this);
         this.archive = new ShardArchiving(this);
@@ -306,6 +309,9 @@ final class ShardHost {
             }
         }
         try {
+            if (assignment.leader() != ShardImage.NO_LEADER && !withdrawal.refusesToLead()) {
+                log.acceptLoss();
+            }
             replica.assign(assignment, nowMs);
         } catch (IOException | RuntimeException e) {
             goOffline(e);
@@ -392,7 +398,9 @@ final class ShardHost {
                 log.sizeBytes(),
                 replica.nextLsn(),
                 replica.commitLsn(),
-                replica.appendedBytes());
+                replica.appendedBytes(),
+                log.lastEpoch(),
+                following.problem());
     }
 
     /** Runs a step once the rows that it requests are cached, possibly immediately. Keeps no order with other work. */
@@ -646,6 +654,7 @@ final class ShardHost {
     private void runTimers(long nowMs) {
         inSync.withdraw(nowMs);
         deletions.tick();
+        following.tick();
         if (offline) {
             failCalls(); // Not in goOffline, so that a failing step can report its own error first.
             awaitsRebuild = (defective || log.stateIsCorrupt() || log.failedOnStore()) && !withdrawal.isPending();

@@ -13,6 +13,7 @@ import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.entry.EntryRun;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -91,7 +92,18 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
     public CompletableFuture<Optional<ReplicaLog>> describeLog(int shardId) {
         return shards.query(shardId, host -> host.following()
                 .describeLog()
-                .map(log -> log.epochs().isEmpty() && assigned.lacksDirectoryOf(shardId) ? log.asMissing() : log));
+                .map(log -> assigned.lacksDirectoryOf(shardId, log.epochs().isEmpty())
+                        ? log.with(ReplicaLog.Loss.DIRECTORY)
+                        : log));
+    }
+
+    /** Returns the shards whose replicas keep committed entries that their leaders lack. Any thread. */
+    public List<Integer> refusing() {
+        return shards.ids().stream()
+                .map(shards::find)
+                .filter(host -> host != null && host.following().isRefusing())
+                .map(ShardHost::shardId)
+                .toList();
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */
@@ -175,6 +187,11 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
      */
     @Override
     public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException {
+        if (shards.query(
+                        shardId, Delivery.CONTROL, false, host -> host.replica().mustKeep(manifest.endLsn()))
+                .join()) {
+            throw new IOException("the log of shard " + shardId + " has committed entries that the copy lacks");
+        }
         return directories.install(shardId, manifest);
     }
 

@@ -146,11 +146,6 @@ public final class Shards implements ShardAccess, AutoCloseable {
         open.recover(threads, assigned::defer);
     }
 
-    /** Returns the number of shards whose last in-sync log was deleted while this broker was stopped. Any thread. */
-    public long lostLogs() {
-        return assigned.lostLogs();
-    }
-
     /** Returns the number of shards that are offline until a background recovery succeeds. Any thread. */
     public int recovering() {
         return assigned.suspendedCount();

@@ -52,6 +52,11 @@ record SharedLogStore(SharedLog log) implements ShardStore {
     }
 
     @Override
+    public long markedCommitLsn() {
+        return log.markedCommitLsn();
+    }
+
+    @Override
     public boolean canReplayTo(long lsn) {
         return log.canReplayTo(lsn);
     }

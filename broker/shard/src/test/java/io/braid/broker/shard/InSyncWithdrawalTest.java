@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class InSyncWithdrawalTest {
     private static final int SELF = 1;
 
-    private final InSyncWithdrawal corrupted = new InSyncWithdrawal(SELF, true);
+    private final InSyncWithdrawal corrupted = new InSyncWithdrawal(SELF, true, false);
 
     /** Returns the shard at a version, with replicas on brokers 1 to 3 whose epochs are ten times their ids. */
     private static ShardAssignment shard(int version, int leader, Integer... inSync) {
@@ -33,12 +33,13 @@ class InSyncWithdrawalTest {
                 List.of(inSync),
                 100 + version,
                 3,
-                false);
+                false,
+                -1);
     }
 
     @Test
     void intactReplicaProposesNothingAndMayLead() {
-        InSyncWithdrawal whole = new InSyncWithdrawal(SELF, false);
+        InSyncWithdrawal whole = new InSyncWithdrawal(SELF, false, false);
         whole.onImage(shard(1, SELF, 1, 2));
         assertThat(whole.proposal(0)).isEmpty();
         assertThat(whole.refusesToLead()).isFalse();
@@ -61,7 +62,7 @@ class InSyncWithdrawalTest {
 
     @Test
     void replicaWithAFullDiskLeavesUnlessSpaceIsFreed() {
-        InSyncWithdrawal full = new InSyncWithdrawal(SELF, false);
+        InSyncWithdrawal full = new InSyncWithdrawal(SELF, false, false);
         full.onImage(shard(4, 2, 1, 2));
         full.onFull();
         full.onAppended();
@@ -77,7 +78,7 @@ class InSyncWithdrawalTest {
 
     @Test
     void lastMemberStaysDespiteAFullDisk() {
-        InSyncWithdrawal full = new InSyncWithdrawal(SELF, false);
+        InSyncWithdrawal full = new InSyncWithdrawal(SELF, false, false);
         full.onImage(shard(4, SELF, 1));
         full.onFull();
         assertThat(full.proposal(0)).isEmpty();
@@ -118,7 +119,7 @@ class InSyncWithdrawalTest {
 
     @Test
     void replicaWhoseLogFailsLeavesUnlessItIsTheLast() {
-        InSyncWithdrawal failing = new InSyncWithdrawal(SELF, false);
+        InSyncWithdrawal failing = new InSyncWithdrawal(SELF, false, false);
         failing.onImage(shard(4, SELF, 1));
         failing.onFailed();
         assertThat(failing.proposal(0)).isEmpty();
@@ -149,7 +150,8 @@ class InSyncWithdrawalTest {
                     List.of(2),
                     2,
                     member.replicas().size(),
-                    false));
+                    false,
+                    -1));
             assertThat(shard.host.following().position().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
         }
     }

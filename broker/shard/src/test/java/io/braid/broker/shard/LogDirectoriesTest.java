@@ -10,6 +10,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.PoolClass;
 import io.braid.image.ShardImage;
 import io.braid.log.LogDirectory;
+import io.braid.log.SharedLog;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.LogListener;
 import io.braid.log.disk.DurableFiles;
@@ -148,25 +149,17 @@ class LogDirectoriesTest {
     }
 
     @Test
-    void onlyADeletedLogWithoutAnotherInSyncReplicaIsLost() throws Exception {
-        int deleted = 0;
-        int replicated = 1;
+    void deletedLogIsMissedUntilItsLossIsAccepted() throws Exception {
+        int emptied = 0;
+        int deleted = 1;
         int moved = 2;
         int dropped = 3;
         int unwritten = 5;
-        List<MetadataRecord> records = new ArrayList<>();
-        records.add(new MetadataRecord.PoolCreated(0, PoolClass.ORDINARY, 2, false));
         directories("a", "b");
         close();
-        for (int id = 0; id <= unwritten; id++) {
-            int inSync = id == replicated ? 2 : 1;
-            records.add(new MetadataRecord.ShardChanged(
-                    new ShardImage(id, List.of(1, 2), List.of(inSync), inSync, 0, 0, inSync)));
-            if (id != unwritten) {
-                new LogFiles(dir.resolve("a/shards/" + id)).readOrCreateTag(id, 7);
-            }
+        for (int id = 0; id < unwritten; id++) {
+            new LogFiles(dir.resolve("a/shards/" + id)).readOrCreateTag(id, 7);
         }
-        ClusterImage image = ClusterImage.EMPTY.apply(1, records);
         LogDirectories upgraded = directories("a", "b");
         for (int id = 0; id <= unwritten; id++) {
             open.get(0).open(id).close();
@@ -176,19 +169,31 @@ class LogDirectoriesTest {
         assertThat(dir.resolve("a/expected/0")).isEmptyFile();
         Files.delete(dir.resolve("a/clean")); // as after a power failure
 
+        DurableFiles.deleteTree(dir.resolve("a/shards/" + emptied));
+        Files.createDirectory(dir.resolve("a/shards/" + emptied));
         DurableFiles.deleteTree(dir.resolve("a/shards/" + deleted));
-        Files.createDirectory(dir.resolve("a/shards/" + deleted));
-        DurableFiles.deleteTree(dir.resolve("a/shards/" + replicated));
         Files.move(dir.resolve("a/shards/" + moved), dir.resolve("b/shards/" + moved));
-        directories("a", "b"); // a start that fails before the registration
-        close();
 
-        assertThat(directories("a", "b").takeLostShards(image, 1)).containsExactly(deleted);
+        assertThat(lostLogs(-1)).containsExactly(emptied, deleted);
+        assertThat(lostLogs(deleted)).containsExactly(emptied, deleted);
+        assertThat(lostLogs(-1)).containsExactly(emptied);
+    }
+
+    private List<Integer> lostLogs(int accepted) throws Exception {
+        LogDirectories directories = directories("a", "b");
+        List<Integer> lost = new ArrayList<>();
+        for (int id : directories.shardsOnDisk()) {
+            try (SharedLog log = directories.open(id)) {
+                if (log.lacksCommittedEntries()) {
+                    lost.add(id);
+                }
+                if (id == accepted) {
+                    log.acceptLoss();
+                }
+            }
+        }
         close();
-        assertThat(directories("a", "b").takeLostShards(image, 1))
-                .as("already reported")
-                .isEmpty();
-        close();
+        return lost;
     }
 
     private LogDirectories directories(String... names) throws Exception {

@@ -129,7 +129,8 @@ final class ManualShard implements AutoCloseable {
                 List.of(replicas),
                 epoch,
                 replicas.length,
-                false);
+                false,
+                -1);
     }
 
     void assign(ShardAssignment assignment) {

@@ -195,7 +195,8 @@ class ShardReplicaTest {
                 List.of(1),
                 epoch,
                 1,
-                false);
+                false,
+                -1);
     }
 
     private static PartitionAppend write(ShardReplica replica, PartitionAppend append) throws Exception {

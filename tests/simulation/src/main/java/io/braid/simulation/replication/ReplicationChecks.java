@@ -63,6 +63,7 @@ public final class ReplicationChecks extends Actor implements Workload {
                 oracle(shard.id())
                         .completeReplica(shard)
                         .map(leader -> new Command.RecoverShard(shard.id(), shard.version(), leader, epochs)),
+                Optional.empty(),
                 "an operator decides, because " + outcome.reason());
     }
 

@@ -3,6 +3,7 @@ package io.braid.broker.shard.replica;
 import io.braid.image.ShardImage;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochEndLsn;
+import io.braid.log.table.EpochTable;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -16,8 +17,9 @@ record FetchResponder(int shardId, ShardStore store, RequiredFlush flush) {
      *
      * @param leader null unless this broker leads
      */
-    boolean matches(LeaderState leader, ReplicaFetch fetch) {
-        return validate(leader, fetch) == Errors.NONE && divergence(fetch).isEmpty();
+    boolean matches(LeaderState leader, ShardAssignment assignment, ReplicaFetch fetch) {
+        return validate(leader, assignment, fetch) == Errors.NONE
+                && divergence(fetch).isEmpty();
     }
 
     /**
@@ -27,12 +29,13 @@ record FetchResponder(int shardId, ShardStore store, RequiredFlush flush) {
      * @param assignment the latest assignment, or null if there is none
      */
     FetchResult respond(LeaderState leader, ShardAssignment assignment, long commitLsn, ReplicaFetch fetch) {
-        Errors error = validate(leader, fetch);
+        Errors error = validate(leader, assignment, fetch);
         Optional<EpochEndLsn> divergence = error == Errors.NONE ? divergence(fetch) : Optional.empty();
         long startLsn = store.startLsn();
         boolean copies = fetch.fetchLsn() < startLsn || (fetch.fetchLsn() == 0 && store.prefersSnapshot());
-        if (error == Errors.NONE && divergence.isEmpty() && copies) {
+        if (error == Errors.NONE && divergence.map(this::isGuess).orElse(copies)) {
             error = Errors.OFFSET_OUT_OF_RANGE;
+            divergence = Optional.empty();
         }
         return new FetchResult(
                 shardId,
@@ -52,9 +55,22 @@ record FetchResponder(int shardId, ShardStore store, RequiredFlush flush) {
         return response.matches() && fetch.maxBytes() > 0 && fetch.fetchLsn() < store.nextLsn();
     }
 
-    private Errors validate(LeaderState leader, ReplicaFetch fetch) {
+    /** Returns whether a divergence lies among deleted entries whose epochs this log has forgotten. */
+    private boolean isGuess(EpochEndLsn end) {
+        EpochTable epochs = store.epochs();
+        if (end.leaderEpoch() < 0) {
+            return (epochs.size() == 0 ? store.nextLsn() : epochs.startLsn(0)) > 0;
+        }
+        return epochs.inexact() > 0 && end.leaderEpoch() <= epochs.epoch(epochs.inexact() - 1);
+    }
+
+    /** Every replica serves the others in an epoch without an ISR; see {@link LogComparison}. */
+    private Errors validate(LeaderState leader, ShardAssignment assignment, ReplicaFetch fetch) {
         if (leader == null) {
-            return Errors.NOT_LEADER_OR_FOLLOWER;
+            boolean compares = assignment != null
+                    && assignment.inSync().isEmpty()
+                    && assignment.leaderEpoch() == fetch.leaderEpoch();
+            return compares ? Errors.NONE : Errors.NOT_LEADER_OR_FOLLOWER;
         }
         Errors error = leader.validate(fetch);
         if (error == Errors.NONE && fetch.lastEpoch() == ReplicaFetch.CONTINUES) {

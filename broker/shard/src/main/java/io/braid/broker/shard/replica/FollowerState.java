@@ -14,6 +14,7 @@ final class FollowerState {
     private final int leaderEpoch;
     private boolean matched;
     private boolean beyondRepair;
+    private boolean refuses;
 
     FollowerState(int leaderId, int leaderEpoch) {
         this.leaderId = leaderId;
@@ -36,13 +37,22 @@ final class FollowerState {
         matched = true;
     }
 
-    /** Records that the leader lacks entries that are committed here, so none of its responses can be applied. */
+    /** Records that the log cannot be truncated to match the leader's, so none of its responses can be applied. */
     void onBeyondRepair() {
         beyondRepair = true;
     }
 
     boolean beyondRepair() {
         return beyondRepair;
+    }
+
+    /** Records that the leader lacks entries that are committed here, and that no operator has accepted their loss. */
+    void onRefused() {
+        refuses = true;
+    }
+
+    boolean refuses() {
+        return refuses;
     }
 
     /** Returns the truncation LSN for a divergence (KIP-595): the end of the last epoch that both logs can share. */

@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Chooses the leader of a shard whose ISR is empty. The chosen log has every committed entry that any replica still
@@ -17,9 +18,10 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>Divergent logs need the last leader's epoch, or that leader's log on the newer branch. Otherwise it may have committed
- *       the older branch, and then lost its own epoch in a power failure. The shard waits for an operator, as it does if the newest log has
- *       a gap.
- *   <li>If the last ISR member's directory is missing, only an operator can let the shard continue empty.
+ *       the older branch, and then lost its own epoch in a power failure. The shard then waits for an operator.
+ *   <li>A log with a gap cannot lead. If it is the newest, the best log without a gap first copies its last entries.
+ *   <li>A missing log directory may be an unmounted disk. The shard waits for it, unless the last ISR member's log is whole.
+ *   <li>If the only records were deleted, only an operator can let the shard continue empty.
  *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
  *       disks, which the metadata does not keep.
  * </ul>
@@ -35,9 +37,13 @@ public final class LogComparison {
      * The result of a comparison.
      *
      * @param election empty if the shard must wait
+     * @param transfer the copy that may end the wait
      * @param reason an explanation for operators
      */
-    public record Outcome(Optional<RecoverShard> election, String reason) {}
+    public record Outcome(Optional<RecoverShard> election, Optional<Transfer> transfer, String reason) {}
+
+    /** The copy of a log's last entries to another replica. */
+    public record Transfer(int donorId, int receiverId) {}
 
     /** Returns whether the broker must compare the shard's logs, which is the task of the first running replica. */
     public static boolean isDue(ClusterImage image, ShardImage shard, int brokerId) {
@@ -69,18 +75,24 @@ public final class LogComparison {
         }
         // Among equal logs, avoid the last ISR member, whose failure made the ISR empty.
         ReplicaLog best = logs.stream()
-                .max(BY_END.thenComparing(log -> !log.hasGap())
+                .max(BY_END.thenComparing(log -> !log.hasGap() && !log.isMissing())
                         .thenComparing(log -> !shard.adding().contains(log.brokerId()))
                         .thenComparing(log -> log.brokerId() != shard.lastKnownLeader()))
                 .orElseThrow();
-        if (best.epochs().isEmpty() && logs.stream().anyMatch(ReplicaLog::isMissing)) {
-            return waiting("broker " + shard.lastKnownLeader()
-                    + " has started without the shard's directory, and no other replica has records;"
-                    + " mount that disk or add it to log.dirs and restart the broker, or continue empty with braid shards elect "
-                    + shard.id() + " --unclean");
+        List<Integer> unmounted = brokers(logs, ReplicaLog::isMissing);
+        boolean lastIsWhole = logs.stream()
+                .anyMatch(log -> log.brokerId() == shard.lastKnownLeader()
+                        && log.loss() == ReplicaLog.Loss.NONE
+                        && !log.hasGap());
+        if (!unmounted.isEmpty() && !lastIsWhole) {
+            return waiting(
+                    "brokers " + unmounted + " have started without the log directory of the shard, which may hold"
+                            + " acknowledged records; mount that disk or add it to log.dirs, and restart the broker");
         }
-        if (best.hasGap()) {
-            return waiting("the newest log, on broker " + best.brokerId() + ", has a gap");
+        List<Integer> emptied = brokers(logs, log -> log.loss() == ReplicaLog.Loss.CERTAIN);
+        if (best.epochs().isEmpty() && !emptied.isEmpty()) {
+            return waiting("the shard's files were deleted on brokers " + emptied
+                    + ", and no other replica has records;" + " stop the broker and put the files back");
         }
         // A leader has all entries committed before its epoch, so only a later leader can have committed a divergent
         // tail. That leader's own epoch may have been lost from every log. The current epoch has no leader.
@@ -96,14 +108,29 @@ public final class LogComparison {
                                 || lastLeader.filter(last -> last.replaces(log)).isPresent())) {
             return waiting("the logs diverge, and none has entries from the last leader");
         }
+        if (best.hasGap()) {
+            return new Outcome(
+                    Optional.empty(),
+                    logs.stream()
+                            .filter(log -> !log.hasGap())
+                            .max(BY_END)
+                            .map(whole -> new Transfer(best.brokerId(), whole.brokerId())),
+                    "the newest log, on broker " + best.brokerId()
+                            + ", has a gap, and no other log has its last entries");
+        }
         List<Long> brokerEpochs = logs.stream().map(ReplicaLog::brokerEpoch).toList();
         return new Outcome(
                 Optional.of(new RecoverShard(shard.id(), shard.version(), best.brokerId(), brokerEpochs)),
+                Optional.empty(),
                 "electing broker " + best.brokerId()
                         + ", which has the newest log; records that every replica lost cannot be detected");
     }
 
     private static Outcome waiting(String reason) {
-        return new Outcome(Optional.empty(), reason);
+        return new Outcome(Optional.empty(), Optional.empty(), reason);
+    }
+
+    private static List<Integer> brokers(List<ReplicaLog> logs, Predicate<ReplicaLog> test) {
+        return logs.stream().filter(test).map(ReplicaLog::brokerId).toList();
     }
 }

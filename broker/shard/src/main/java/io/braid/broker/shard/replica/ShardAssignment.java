@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.controller.ElectionHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param metadataVersion the version of the image
  * @param settledReplicas the number of replicas, excluding those that a move is adding
  * @param countsRecords whether new log entries use one LSN per record, which requires support on all brokers
+ * @param forcedEpoch the latest leader epoch that an operator has forced, or -1
  */
 public record ShardAssignment(
         int shardId,
@@ -27,7 +29,8 @@ public record ShardAssignment(
         List<Integer> inSync,
         long metadataVersion,
         int settledReplicas,
-        boolean countsRecords) {
+        boolean countsRecords,
+        int forcedEpoch) {
     public ShardAssignment {
         replicas = List.copyOf(replicas);
         inSync = List.copyOf(inSync);
@@ -52,7 +55,8 @@ public record ShardAssignment(
                 shard.isr(),
                 image.version(),
                 shard.settledReplicas().size(),
-                image.metadataVersion() >= MetadataVersion.PREFIXES);
+                image.metadataVersion() >= MetadataVersion.PREFIXES,
+                ElectionHistory.forcedEpoch(image, shard));
     }
 
     /** Returns the replica on a broker, if there is one. */
@@ -83,6 +87,7 @@ public record ShardAssignment(
                 && leaderEpoch == other.leaderEpoch
                 && version == other.version
                 && countsRecords == other.countsRecords
+                && forcedEpoch == other.forcedEpoch
                 && replicas.equals(other.replicas)
                 && inSync.equals(other.inSync);
     }

@@ -148,7 +148,10 @@ public final class ShardReplica {
 
     private void follow() {
         boolean member = assignment.replica(config.brokerId()).isPresent();
-        if (!member || assignment.leader() == ShardImage.NO_LEADER) {
+        // While the ISR is empty, a replica may copy the last entries of another; see LogComparison.
+        if (!member
+                || (assignment.leader() == ShardImage.NO_LEADER
+                        && !assignment.inSync().isEmpty())) {
             follower = null;
         } else if (follower == null || !follower.follows(assignment)) {
             follower = new FollowerState(assignment.leader(), assignment.leaderEpoch());
@@ -643,7 +646,7 @@ public final class ShardReplica {
 
     /** Records a follower's position. A fetch that {@link #respond} rejects, or that diverges, is ignored. */
     public void onFetch(ReplicaFetch fetch, long nowMs) {
-        if (responder.matches(leader, fetch)) {
+        if (leader != null && responder.matches(leader, assignment, fetch)) {
             leader.onFetch(fetch, store.nextLsn(), nowMs);
         }
     }
@@ -653,9 +656,9 @@ public final class ShardReplica {
         return responder.respond(leader, assignment, commit.commitLsn(), fetch);
     }
 
-    /** Returns whether this leader still counts the position of a fetch that {@link #onFetch} has recorded. */
+    /** Returns false if this leader no longer counts the position of a fetch that {@link #onFetch} has recorded. */
     public boolean tracks(ReplicaFetch fetch) {
-        return leader != null && leader.matched(fetch);
+        return leader == null || leader.matched(fetch);
     }
 
     /** Returns whether the response should include the entries from {@code fetchLsn} on. */
@@ -711,7 +714,7 @@ public final class ShardReplica {
 
     /**
      * Returns this follower's fetch position. The error is OFFSET_OUT_OF_RANGE if the leader lacks committed entries,
-     * as after an unclean election, in which case the entire log must be replaced with a snapshot.
+     * after a forced election, in which case the entire log must be replaced with a snapshot.
      */
     public FollowerPosition position() {
         if (!isFollower()) {
@@ -720,7 +723,7 @@ public final class ShardReplica {
         boolean copies = follower != null && follower.beyondRepair();
         return new FollowerPosition(
                 shardId,
-                copies ? Errors.OFFSET_OUT_OF_RANGE : Errors.NONE,
+                refusesLeader() ? Errors.KAFKA_STORAGE_ERROR : copies ? Errors.OFFSET_OUT_OF_RANGE : Errors.NONE,
                 assignment.leader(),
                 assignment.leaderEpoch(),
                 store.nextLsn(),
@@ -760,9 +763,28 @@ public final class ShardReplica {
         return false;
     }
 
+    /**
+     * Returns whether this replica must keep its log instead of one that ends at an LSN. Only an election that was forced
+     * after its last entry can make it discard committed entries.
+     */
+    public boolean mustKeep(long lsn) {
+        return lsn < Math.min(store.nextLsn(), Math.max(commit.commitLsn(), store.markedCommitLsn()))
+                && (assignment == null
+                        || assignment.forcedEpoch() <= store.epochs().latestEpoch());
+    }
+
+    /** Returns whether this follower has stopped following in this epoch, because it {@link #mustKeep} its log. */
+    public boolean refusesLeader() {
+        return follower != null && follower.refuses();
+    }
+
     private boolean truncate(EpochEndLsn leaders, long nowMs) throws IOException {
         long lsn = FollowerState.truncationPoint(leaders, store.epochs(), store.nextLsn());
         if (lsn >= store.nextLsn()) {
+            return false;
+        }
+        if (mustKeep(lsn)) {
+            follower.onRefused();
             return false;
         }
         if (lsn < Math.max(commit.commitLsn(), store.archiveAppliedLsn()) || !store.canReplayTo(lsn)) {

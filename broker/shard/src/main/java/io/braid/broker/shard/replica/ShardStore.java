@@ -43,6 +43,9 @@ public interface ShardStore {
     /** Returns the LSN below which the log cannot be truncated, because it has applied a catalog of the archive. */
     long archiveAppliedLsn();
 
+    /** See {@link io.braid.log.SharedLog#markedCommitLsn}. */
+    long markedCommitLsn();
+
     /** See {@link io.braid.log.SharedLog#canReplayTo}. */
     boolean canReplayTo(long lsn);
 

@@ -57,7 +57,7 @@ class FetchResponderTest {
         FetchResult response = respond(fetch);
 
         assertThat(response.error()).isEqualTo(Errors.NONE);
-        assertThat(responses.matches(leader, fetch)).isEqualTo(!diverges);
+        assertThat(responses.matches(leader, assignment, fetch)).isEqualTo(!diverges);
         assertThat(response.divergence().isPresent()).isEqualTo(diverges);
         response.divergence().ifPresent(d -> {
             assertThat(d.leaderEpoch()).isEqualTo(epoch);
@@ -80,6 +80,24 @@ class FetchResponderTest {
     }
 
     @Test
+    void followerCopiesTheLogIfItDivergesAmongForgottenEpochs() {
+        store.epochs().markInexact(3, 8);
+
+        assertThat(respond(f.fetch(2, 7, 4, 3)).error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(respond(f.fetch(2, 7, 6, 4)).divergence()).isPresent();
+    }
+
+    @Test
+    void everyReplicaServesTheEpochWithoutAnIsr() {
+        ShardAssignment comparing = f.assignment(ShardImage.NO_LEADER, 8);
+
+        assertThat(responses.matches(null, comparing, f.fetch(2, 8, 5, 4))).isTrue();
+        assertThat(responses.matches(null, comparing, f.fetch(2, 7, 5, 4))).isFalse();
+        assertThat(responses.matches(null, f.assignment(ShardImage.NO_LEADER, 8, 3), f.fetch(2, 8, 5, 4)))
+                .isFalse();
+    }
+
+    @Test
     void nonLeaderReturnsTheCurrentLeader() {
         ReplicaFetch fetch = f.fetch(2, 8, 8, 7);
 
@@ -91,6 +109,6 @@ class FetchResponderTest {
         assertThat(deposed.leaderEpoch()).isEqualTo(8);
         assertThat(strange.error()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
         assertThat(strange.leaderId()).isEqualTo(ShardImage.NO_LEADER);
-        assertThat(responses.matches(null, fetch)).isFalse();
+        assertThat(responses.matches(null, assignment, fetch)).isFalse();
     }
 }

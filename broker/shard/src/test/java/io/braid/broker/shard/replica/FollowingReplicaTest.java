@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the follower against a local leader. Broker 2 follows broker 1 unless a test says otherwise. */
 class FollowingReplicaTest {
@@ -110,8 +112,10 @@ class FollowingReplicaTest {
         assertThat(firstStore.truncations).isEqualTo(1);
     }
 
-    @Test
-    void uncleanLeaderCannotTruncateCommittedEntries() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"-1, KAFKA_STORAGE_ERROR", "5, KAFKA_STORAGE_ERROR", "6, OFFSET_OUT_OF_RANGE"})
+    void committedEntriesAreGivenUpOnlyAfterALaterForcedElection(int forcedEpoch, Errors position) throws Exception {
+        f.forcedEpoch = forcedEpoch;
         assign(1, 5, 1, 2);
         f.write(first, TestBatches.plain(0, 3, 0));
         follow();
@@ -127,7 +131,10 @@ class FollowingReplicaTest {
         second.apply(response, f.nowMs);
 
         assertThat(store.nextLsn()).isEqualTo(2);
-        assertThat(second.position().error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(second.position().error()).isEqualTo(position);
+        assertThat(second.refusesLeader()).isEqualTo(position != Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(second.mustKeep(1)).isEqualTo(second.refusesLeader());
+        assertThat(second.mustKeep(2)).isFalse();
     }
 
     @Test

@@ -23,7 +23,9 @@ class LogComparisonTest {
                 "the leader kept most     | 5:30      | 5:20      | 5:10      | 1",
                 "the leader lost its tail | 5:10      | 5:20      | 5:30      | 3",
                 "replaced disk            | empty     | 3:10      | 5:30 3:20 | 3",
-                "missing directory        | empty gap | 3:10      | 5:30 3:20 | 3",
+                "deleted shard            | empty CERTAIN | 3:10  | 5:30 3:20 | 3",
+                "a follower's disk is gone | 5:30     | empty DIRECTORY | 5:20 | 1",
+                "lost unflushed first entry | empty POSSIBLE | empty | empty  | 2",
                 "equal logs               | 5:30      | 5:30      | 5:30      | 2",
                 "never written            | empty     | empty     | empty     | 2",
                 "uncommitted longer tail  | 5:21 3:20 | 3:90      | 5:22 3:20 | 3",
@@ -46,6 +48,11 @@ class LogComparisonTest {
             value = {
                 "5:30 gap  | 5:20      | 5:20 | on broker 1, has a gap",
                 "empty gap | empty     | empty | mount that disk",
+                "empty DIRECTORY | 5:30 | 5:30 | brokers [1] have started without",
+                "2:10 DIRECTORY  | 5:30 | 5:30 | brokers [1] have started without",
+                "5:20 POSSIBLE | empty DIRECTORY | 5:20 | brokers [2] have started without",
+                "empty CERTAIN | 5:20 | 3:10 DIRECTORY | brokers [3] have started without",
+                "empty CERTAIN | empty | empty | files were deleted on brokers [1]",
                 "2:25      | 3:30 2:20 | 2:10 | the logs diverge",
                 "2:20      | 3:30 2:20 | 2:25 | the logs diverge",
                 "3:25 2:20 gap | 3:30 2:20 | 2:28 | the logs diverge",
@@ -58,6 +65,17 @@ class LogComparisonTest {
                 LogComparison.decide(SHARD, List.of(log(1, first), log(2, second), log(3, third)));
         assertThat(outcome.election()).isEmpty();
         assertThat(outcome.reason()).contains(reason);
+    }
+
+    @Test
+    void bestLogWithoutAGapCopiesTheEndOfTheNewest() {
+        assertThat(LogComparison.decide(SHARD, List.of(log(1, "5:30 gap"), log(2, "5:10"), log(3, "5:20")))
+                        .transfer())
+                .contains(new LogComparison.Transfer(1, 3));
+        assertThat(LogComparison.decide(SHARD, List.of(log(1, "2:25"), log(2, "3:30 2:20 gap"), log(3, "2:10")))
+                        .transfer())
+                .as("the branch of broker 1 may be the committed one")
+                .isEmpty();
     }
 
     @Test
@@ -83,6 +101,14 @@ class LogComparisonTest {
                 .map(pair -> new ReplicaLog.Epoch(Integer.parseInt(pair[0]), Long.parseLong(pair[1])))
                 .toList();
         return new ReplicaLog(
-                brokerId, 100L + brokerId, description.contains("old") ? 8 : 9, epochs, description.contains("gap"));
+                        brokerId,
+                        100L + brokerId,
+                        description.contains("old") ? 8 : 9,
+                        epochs,
+                        description.contains("gap"))
+                .with(Stream.of(ReplicaLog.Loss.values())
+                        .filter(loss -> description.contains(loss.name()))
+                        .findAny()
+                        .orElse(ReplicaLog.Loss.NONE));
     }
 }

@@ -308,6 +308,11 @@ public final class MemoryStore implements ShardStore {
     }
 
     @Override
+    public long markedCommitLsn() {
+        return 0;
+    }
+
+    @Override
     public boolean canReplayTo(long lsn) {
         return lsn >= oldestReplayableLsn;
     }

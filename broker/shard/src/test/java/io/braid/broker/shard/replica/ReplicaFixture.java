@@ -11,6 +11,7 @@ final class ReplicaFixture {
 
     long nowMs = 1_000_000;
     int version = 1;
+    int forcedEpoch = -1;
     long[] brokerEpochs = {0, 11, 12, 13};
     boolean[] fenced = new boolean[4];
 
@@ -26,7 +27,7 @@ final class ReplicaFixture {
             replicas.add(new ShardAssignment.Replica(id, brokerEpochs[id], !fenced[id], false));
         }
         return new ShardAssignment(
-                0, leader, epoch, atVersion, replicas, List.of(inSync), atVersion, replicas.size(), false);
+                0, leader, epoch, atVersion, replicas, List.of(inSync), atVersion, replicas.size(), false, forcedEpoch);
     }
 
     static ShardReplica replica(int brokerId, MemoryStore store) {
