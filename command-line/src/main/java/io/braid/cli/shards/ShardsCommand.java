@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             ShardsListCommand.class,
             ShardsDescribeCommand.class,
+            ShardsReplicasCommand.class,
             ShardsMoveCommand.class,
             ShardsBalanceCommand.class,
             ShardsDrainCommand.class,
