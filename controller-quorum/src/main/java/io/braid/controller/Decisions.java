@@ -12,7 +12,8 @@ final class Decisions {
     private Decisions() {}
 
     static Decision decide(Command command, ClusterImage image, long index) {
-        Decision alone = UncleanElections.follow(command, decideAlone(command, image, index), image);
+        Decision elected = UncleanElections.electAfterConsent(decideAlone(command, image, index), image);
+        Decision alone = UncleanElections.follow(command, elected, image);
         Decision covered = ViewShards.follow(ElectionHistory.follow(command, alone, image), image);
         return stampAdditions(QueueStateShards.follow(ViewReplicas.follow(covered, image), image), image);
     }

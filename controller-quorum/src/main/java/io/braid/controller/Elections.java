@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Elects shard leaders among the running brokers. Only an unclean election picks a replica outside the ISR. */
@@ -21,6 +22,9 @@ final class Elections {
     private final ClusterImage image;
     /** Whether each broker counts as running, for brokers whose state is about to change. */
     private final Map<Integer, Boolean> runningOverrides = new HashMap<>();
+
+    /** Null until an election needs it. */
+    private Set<Integer> uncleanShards;
 
     private Elections(ClusterImage image) {
         this.image = image;
@@ -66,13 +70,35 @@ final class Elections {
 
     /**
      * Elects the first running in-sync replica, preferring one that is not being removed, cordoned or demoted. Falls back
-     * to an out-of-sync replica only if the pool allows unclean elections; otherwise the shard has no leader.
+     * to an out-of-sync replica only if the shard allows unclean elections; otherwise the shard has no leader.
      */
     Elected elect(ShardImage shard, List<Integer> isr) {
         Elected clean = electCleanly(shard, isr);
-        boolean unclean =
-                image.pool(shard.poolId()).map(PoolImage::uncleanElection).orElse(false);
-        return clean.found() || !unclean ? clean : electUnclean(shard, isr);
+        return clean.found() || !allowsUnclean(shard) ? clean : electUnclean(shard, isr);
+    }
+
+    private boolean allowsUnclean(ShardImage shard) {
+        if (image.metadataVersion() < MetadataVersion.UNCLEAN_TOPICS) {
+            return image.pool(shard.poolId()).map(PoolImage::uncleanElection).orElse(false);
+        }
+        if (uncleanShards == null) {
+            uncleanShards = UncleanElections.allowedShards(image);
+        }
+        return uncleanShards.contains(shard.id());
+    }
+
+    /** Elects a leader for each selected shard that has none and allows unclean elections. */
+    List<MetadataRecord> electWhereUncleanIsAllowed(Predicate<ShardImage> selected) {
+        List<MetadataRecord> records = new ArrayList<>();
+        for (ShardImage shard : image.shards()) {
+            if (shard.leader() == ShardImage.NO_LEADER && selected.test(shard) && allowsUnclean(shard)) {
+                Elected elected = elect(shard, shard.isr());
+                if (elected.found()) {
+                    records.add(new ShardChanged(shard.with(elected.isr(), elected.leader())));
+                }
+            }
+        }
+        return records;
     }
 
     /** Like {@link #elect}, but never elects an out-of-sync replica. */

@@ -24,6 +24,12 @@ final class PoolDecisions {
         if (found.isEmpty()) {
             return Decision.rejected(Errors.INVALID_REQUEST, "pool " + command.poolId() + " does not exist");
         }
+        if (command.uncleanElection().orElse(false) && image.metadataVersion() >= MetadataVersion.UNCLEAN_TOPICS) {
+            return Decision.rejected(
+                    Errors.INVALID_REQUEST,
+                    "unclean elections cannot be enabled for a whole pool; set " + UncleanElections.TOPIC_KEY
+                            + "=true for each topic");
+        }
         PoolImage pool = found.get();
         int factor = command.replicationFactor() == 0 ? pool.replicationFactor() : command.replicationFactor();
         List<BrokerImage> running =
@@ -49,22 +55,10 @@ final class PoolDecisions {
             addReplicas(pool, factor, image, running, records);
         }
         if (unclean && !pool.uncleanElection()) {
-            electUncleanly(image.apply(image.version(), records), pool.id(), records);
+            records.addAll(Elections.of(image.apply(image.version(), records))
+                    .electWhereUncleanIsAllowed(shard -> shard.poolId() == pool.id()));
         }
         return Decision.done(records);
-    }
-
-    /** Elects a leader for each leaderless shard of the pool. */
-    private static void electUncleanly(ClusterImage altered, int poolId, List<MetadataRecord> records) {
-        Elections elections = Elections.of(altered);
-        for (ShardImage shard : altered.shards()) {
-            if (shard.poolId() == poolId && shard.leader() == ShardImage.NO_LEADER) {
-                Elections.Elected elected = elections.elect(shard, shard.isr());
-                if (elected.found()) {
-                    records.add(new ShardChanged(shard.with(elected.isr(), elected.leader())));
-                }
-            }
-        }
     }
 
     /** Adds replicas to each shard on the brokers with the fewest replicas of the pool, preferring other racks. */

@@ -6,16 +6,20 @@ import io.braid.image.Configs;
 import io.braid.image.MetadataRecord;
 import io.braid.image.ShardImage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Records the unclean elections that each broker has won since it registered, so that the broker can report them. A broker cannot
- * derive them from its images, because it may skip versions. Pure.
+ * Decides which shards allow automatic unclean elections. Also records the unclean elections that each broker has won since it
+ * registered, so that it can report them. A broker cannot derive them from its images, because it may skip versions. Pure.
  */
 public final class UncleanElections {
+    public static final String TOPIC_KEY = "unclean.leader.election.enable";
+
     /** A hidden config resource, whose name is the broker id. */
     private static final byte RESOURCE = 114;
 
@@ -34,6 +38,38 @@ public final class UncleanElections {
     /** Returns the ids of the shards that the broker won last, separated by commas. */
     public static String lastShards(ClusterImage image, int brokerId) {
         return image.config(RESOURCE, Integer.toString(brokerId)).getOrDefault(SHARDS, "");
+    }
+
+    /** Returns the shards that store a topic that allows unclean elections, and no other topic. Views store nothing. */
+    static Set<Integer> allowedShards(ClusterImage image) {
+        Set<Integer> allowed = new HashSet<>();
+        image.forEachTopicShape(topic -> {
+            if (!topic.isView() && allows(topic.configs())) {
+                allowed.addAll(topic.shardIds());
+            }
+        });
+        image.forEachTopicShape(topic -> {
+            if (!allowed.isEmpty() && !topic.isView() && !allows(topic.configs())) {
+                topic.shardIds().forEach(allowed::remove);
+            }
+        });
+        return allowed;
+    }
+
+    private static boolean allows(Configs configs) {
+        return Boolean.parseBoolean(configs.getOrDefault(TOPIC_KEY, "").trim());
+    }
+
+    /** Extends a change of topic configs with the elections that it permits. */
+    static Decision electAfterConsent(Decision decision, ClusterImage image) {
+        if (image.metadataVersion() < MetadataVersion.UNCLEAN_TOPICS
+                || decision.records().stream()
+                        .noneMatch(record -> record instanceof MetadataRecord.TopicConfigsChanged changed
+                                && allows(changed.configs()))) {
+            return decision;
+        }
+        ClusterImage altered = image.apply(image.version(), decision.records());
+        return decision.followedBy(Elections.of(altered).electWhereUncleanIsAllowed(shard -> true));
     }
 
     static Decision follow(Command command, Decision decision, ClusterImage image) {

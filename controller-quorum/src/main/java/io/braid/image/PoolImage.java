@@ -8,7 +8,7 @@ package io.braid.image;
  * @param wantedReplicationFactor the target replication factor once there are enough brokers; never below the
  *     current one
  * @param uncleanElection whether an out-of-sync replica may lead a leaderless shard, which can lose acknowledged
- *     records
+ *     records; applies only below {@code metadata.version} 17
  */
 public record PoolImage(
         int id,

@@ -1,5 +1,6 @@
 package io.braid.controller;
 
+import io.braid.image.ClusterImage;
 import io.braid.image.Endpoint;
 import io.braid.image.ShardImage;
 import java.util.List;
@@ -69,6 +70,17 @@ final class Brokers {
                 .apply(new Command.CreateTopics(List.of(topic), PoolPolicy.DEFAULT, false))
                 .items()
                 .get(0);
+    }
+
+    void allowUncleanElections(String topic) {
+        var set = ConfigChange.Operation.set(UncleanElections.TOPIC_KEY, "true");
+        controller.apply(new Command.AlterConfigs(
+                List.of(new ConfigChange(ClusterImage.TOPIC_RESOURCE, topic, false, List.of(set))), false));
+    }
+
+    /** Creates a topic with a partition in every shard of the first pool. */
+    void wideTopic(String name) {
+        topic(name, controller.image().pool(0).orElseThrow().shardCount(), 3);
     }
 
     /** Proposes an ISR as the leader, with the brokers' current epochs. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a cluster of three brokers, shard 0 has replicas 1, 2 and 3, and leader 1. */
 class ElectionsTest {
@@ -206,16 +207,68 @@ class ElectionsTest {
     }
 
     @Test
-    void poolCanAllowAutomaticUncleanElections() {
+    void consentOfAllTopicsAllowsAutomaticUncleanElections() {
+        brokers.wideTopic("metrics");
         brokers.inSync(0, 1);
         brokers.fence(1);
-        controller.apply(new AlterPool(0, 0, Optional.of(true)));
+        brokers.allowUncleanElections("t");
+        brokers.allowUncleanElections("metrics");
         assertThat(brokers.shard(0).leader()).isEqualTo(2);
+        assertThat(forcedEpoch()).isEqualTo(brokers.shard(0).leaderEpoch());
         brokers.inSync(0, 2);
         brokers.fence(2);
         assertThat(brokers.shard(0).leader()).isEqualTo(3);
         assertThat(brokers.shard(0).isr()).containsExactly(3);
         assertThat(UncleanElections.count(controller.image(), 3)).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"orders", "__share_group_state"})
+    void topicWithoutConsentProtectsItsShard(String other) {
+        brokers.allowUncleanElections("t");
+        brokers.wideTopic("metrics");
+        brokers.allowUncleanElections("metrics");
+        brokers.wideTopic(other);
+        assertThat(controller.image().topic(other).orElseThrow().shardIds()).contains(0);
+        brokers.inSync(0, 1);
+
+        brokers.fence(1);
+        brokers.join(2);
+        assertThat(brokers.shard(0).leader()).isEqualTo(ShardImage.NO_LEADER);
+
+        brokers.allowUncleanElections(other);
+        assertThat(brokers.shard(0).leader()).isEqualTo(2);
+    }
+
+    @Test
+    void poolAllowsUncleanElectionsOnlyBelowLevel17() {
+        Brokers old = new Brokers(3, (short) (MetadataVersion.UNCLEAN_TOPICS - 1));
+        Command allow = new AlterPool(0, 0, Optional.of(true));
+        old.topic("t", 1, 3);
+        old.inSync(0, 1);
+        old.fence(1);
+        old.controller().apply(allow);
+        assertThat(old.shard(0).leader()).isEqualTo(2);
+
+        old.controller().apply(new Command.RaiseMetadataVersion(MetadataVersion.UNCLEAN_TOPICS));
+        old.fence(2);
+
+        assertThat(old.shard(0).leader()).isEqualTo(ShardImage.NO_LEADER);
+        assertThat(old.controller().apply(allow).message()).contains("unclean.leader.election.enable=true");
+    }
+
+    @Test
+    void topicConfigThatWasIgnoredReplaysWithoutAnElection() {
+        Brokers old = new Brokers(3, (short) (MetadataVersion.UNCLEAN_TOPICS - 1));
+        old.topic("t", 1, 3);
+        old.wideTopic("metrics");
+        old.inSync(0, 1);
+        old.allowUncleanElections("t");
+        old.allowUncleanElections("metrics");
+
+        old.fence(1);
+
+        assertThat(old.shard(0).leader()).isEqualTo(ShardImage.NO_LEADER);
     }
 
     @Test

@@ -221,13 +221,15 @@ class MovesTest {
 
     @Test
     void uncleanElectionSkipsReplicasBeingAdded() {
+        brokers.wideTopic("metrics");
         move(4, 2, 5);
         brokers.inSync(0, 1);
         for (int id : List.of(2, 3)) {
             brokers.fence(id);
         }
         brokers.fence(1);
-        controller.apply(new AlterPool(0, 0, Optional.of(true)));
+        brokers.allowUncleanElections("t");
+        brokers.allowUncleanElections("metrics");
         assertThat(shard().leader()).isEqualTo(ShardImage.NO_LEADER);
         brokers.join(3);
         assertThat(shard().leader()).isEqualTo(3);

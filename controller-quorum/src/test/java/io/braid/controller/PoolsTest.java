@@ -229,7 +229,7 @@ class PoolsTest {
 
     @Test
     void poolsAndControllersSurviveASnapshot() {
-        Brokers brokers = new Brokers(2);
+        Brokers brokers = new Brokers(2, (short) (MetadataVersion.UNCLEAN_TOPICS - 1));
         brokers.topic("t", 1, 2);
         brokers.controller().apply(new AlterPool(0, 0, Optional.of(true)));
         brokers.topic("wants three", 1, -1);

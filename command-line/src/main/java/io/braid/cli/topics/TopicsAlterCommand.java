@@ -14,6 +14,8 @@ import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorException;
 import io.braid.cli.units.Units;
 import io.braid.controller.Command.AlterPool;
+import io.braid.controller.MetadataVersion;
+import io.braid.controller.UncleanElections;
 import io.braid.protocol.json.Fields;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ final class TopicsAlterCommand extends ClientCommand {
             arity = "1",
             paramLabel = "true|false",
             description = "Whether an out-of-sync replica may become leader when no in-sync replica is available, which"
-                    + " can lose acknowledged records. Applies to all topics in the topic's pool.")
+                    + " can lose acknowledged records. Applies to a shard only if all its topics allow it.")
     private Optional<Boolean> uncleanElection = Optional.empty();
 
     @Option(
@@ -82,7 +84,11 @@ final class TopicsAlterCommand extends ClientCommand {
                     "nothing to alter: specify --partitions, --replication-factor, --unclean-election, --config"
                             + " or --delete-config");
         }
-        configs = Units.plain(configs);
+        configs = new LinkedHashMap<>(Units.plain(configs));
+        uncleanElection.ifPresent(unclean -> configs.put(UncleanElections.TOPIC_KEY, unclean.toString()));
+        if (uncleanElection.orElse(false)) {
+            requireElectionsPerTopic();
+        }
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
         try {
             ConfigChanges changes = new ConfigChanges(configs, deleted);
@@ -99,6 +105,17 @@ final class TopicsAlterCommand extends ClientCommand {
         printChange(dryRun, "alter", "altered", Fields.of("topic", name), name);
     }
 
+    private void requireElectionsPerTopic() {
+        try (OperatorClient operator = new OperatorClient(options.brokers(), RESPONSE_TIMEOUT, options.security())) {
+            if (operator.describe("").image().metadataVersion() < MetadataVersion.UNCLEAN_TOPICS) {
+                throw CliException.failed("unclean elections per topic require metadata.version "
+                        + MetadataVersion.UNCLEAN_TOPICS + "; run braid features upgrade");
+            }
+        } catch (OperatorException e) {
+            throw CliException.failed("topic " + name + ": " + e.getMessage(), e);
+        }
+    }
+
     private boolean altersPool() {
         return replicationFactor.isPresent() || uncleanElection.isPresent();
     }
@@ -109,7 +126,9 @@ final class TopicsAlterCommand extends ClientCommand {
                     new OperatorClient(options.brokers(), RESPONSE_TIMEOUT, options.security())) {
                 for (PoolTopics pool : operator.describe(name).topics()) {
                     if (!dryRun.isSet()) {
-                        operator.submit(new AlterPool(pool.poolId(), replicationFactor.orElse(0), uncleanElection));
+                        // Below metadata.version 17, the pool's own setting applies.
+                        Optional<Boolean> off = uncleanElection.filter(unclean -> !unclean);
+                        operator.submit(new AlterPool(pool.poolId(), replicationFactor.orElse(0), off));
                     }
                     printAffectedTopics(pool);
                 }
@@ -124,13 +143,18 @@ final class TopicsAlterCommand extends ClientCommand {
         List<String> others =
                 pool.names().stream().filter(other -> !other.equals(name)).toList();
         String more = pool.count() - 1 > others.size() ? ", ..." : "";
+        String neighbors = (pool.count() - 1) + " other topics"
+                + (others.isEmpty() ? "" : ": " + String.join(", ", others)) + more;
+        String has = dryRun.isSet() ? " would have " : " now has ";
         List<String> altered = new ArrayList<>();
-        replicationFactor.ifPresent(factor -> altered.add("replication factor " + factor));
-        uncleanElection.ifPresent(unclean -> altered.add("unclean election " + (unclean ? "on" : "off")));
-        String line = "pool " + pool.poolId() + (dryRun.isSet() ? " would have " : " now has ")
-                + String.join(" and ", altered) + ", which also affects "
-                + (pool.count() - 1) + " other topics" + (others.isEmpty() ? "" : ": " + String.join(", ", others))
-                + more;
+        replicationFactor.ifPresent(factor -> altered.add(
+                "pool " + pool.poolId() + has + "replication factor " + factor + ", which also affects " + neighbors));
+        uncleanElection.ifPresent(unclean -> altered.add("topic " + name + has + "unclean election "
+                + (unclean
+                        ? "on, but only in shards whose topics all allow it; pool " + pool.poolId() + " has "
+                                + neighbors
+                        : "off")));
+        String line = String.join("\n", altered);
         print(
                 Fields.of("pool", pool.poolId())
                         .with("replication-factor", replicationFactor)
