@@ -110,6 +110,7 @@ public record ResourceConfigs(
     /** Cross-validates the configs that result from a change, each valid on its own. Returns the error, if any. */
     Optional<ApiError> invalidTogether(ClusterImage image, ConfigResource resource, Map<String, String> resulting) {
         DynamicConfigs dynamic = DynamicConfigs.of(image, nodeId);
+        Map<String, String> stored = ConfigLocation.of(resource).in(image);
         return switch (resource.type()) {
             case TOPIC ->
                 TopicConfigs.checkKeyIndex(
@@ -118,9 +119,11 @@ public record ResourceConfigs(
                                         .filter(TopicImage::internal)
                                         .isPresent())
                         .or(() -> topics.checkTogether(overrides(image, resource, resulting), dynamic))
+                        .or(() -> topics.checkSafety(stored, resulting))
                         .flatMap(ResourceConfigs::invalidConfig);
             case BROKER ->
                 brokers.checkTogether(brokerConfigs(dynamic, resource, resulting))
+                        .or(() -> topics.checkSafety(stored, resulting))
                         .or(() -> resource.name().isEmpty() ? conflictOnAnyBroker(image, resulting) : Optional.empty())
                         .flatMap(problem -> error(Errors.INVALID_REQUEST, problem.message()));
             default -> Optional.empty();

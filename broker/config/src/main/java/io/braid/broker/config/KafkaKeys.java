@@ -111,7 +111,7 @@ final class KafkaKeys {
                             large("controller.performance.always.log.threshold.ms", "2000"),
                             large("controller.performance.sample.period.ms", "60000")),
                     ignoredBecause(
-                            "If a pool allows unclean elections, they happen immediately.",
+                            "If a shard's topics allow unclean elections, they happen immediately.",
                             large("unclean.leader.election.interval.ms", "300000")),
                     ignoredBecause(
                             "A node that cannot start logs the reason and exits. It waits for other nodes without a time limit.",
@@ -209,7 +209,7 @@ final class KafkaKeys {
                             "Share groups have one assignor, which is named simple.",
                             list("group.share.assignors", "simple")),
                     ignoredBecause(
-                            "There is no share coordinator: a queue's state is stored in the shard that holds its records, and has the same replicas. You can set min.insync.replicas on __share_group_state.",
+                            "There is no share coordinator: a queue's state is stored in the shard that holds its records, and has the same replicas. A min.isr above 2 is rejected; set min.insync.replicas on __share_group_state instead.",
                             count("group.share.initialize.retry.interval.ms", "30000"),
                             key("group.share.persister.class.name", text(), ""),
                             count("share.coordinator.append.linger.ms", "-1"),
@@ -227,7 +227,7 @@ final class KafkaKeys {
                             count("share.coordinator.threads", "1"),
                             count("share.coordinator.write.timeout.ms", "5000")),
                     ignoredBecause(
-                            "These keys do not apply to Braid's transaction coordinator.",
+                            "These keys do not apply to Braid's transaction coordinator. A min.isr above 2 is rejected; set min.insync.replicas on __transaction_state instead.",
                             key("transaction.partition.verification.enable", bool(), "true")
                                     .atRunTime(),
                             count("transaction.state.log.min.isr", "2"),

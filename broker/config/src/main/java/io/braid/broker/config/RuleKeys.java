@@ -5,6 +5,8 @@ import static io.braid.broker.config.ConfigKey.key;
 import static io.braid.broker.config.ConfigTable.section;
 import static io.braid.broker.config.ConfigType.longInteger;
 
+import java.util.Optional;
+
 /** The keys of a prefix rule: all topic keys, plus the keys that control topic creation and deletion. */
 public final class RuleKeys {
     public static final ConfigKey<Boolean> AUTO_CREATE = TopicDefaultKeys.AUTO_CREATE_TOPICS.overriddenBy(
@@ -35,4 +37,11 @@ public final class RuleKeys {
     public static final ConfigTable TABLE = OWN.and(TopicKeys.TABLE);
 
     private RuleKeys() {}
+
+    /** Validates a rule's setting. The controller decides elections without reading the names of a shard's topics. */
+    public static Optional<ConfigProblem> check(String name, String value) {
+        return name.equals(TopicKeys.UNCLEAN_LEADER_ELECTION.name()) && Boolean.parseBoolean(value.trim())
+                ? Optional.of(new ConfigProblem(name, value, "cannot be enabled in a rule; enable it for each topic"))
+                : TABLE.check(name, value);
+    }
 }

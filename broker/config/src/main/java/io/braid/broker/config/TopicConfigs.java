@@ -42,9 +42,17 @@ public final class TopicConfigs {
     public List<ConfigProblem> check(Map<String, String> own, Map<String, String> overrides, DynamicConfigs dynamic) {
         List<ConfigProblem> problems = TopicKeys.TABLE.check(own);
         return problems.isEmpty()
-                ? checkKeyIndex(own, false).or(() -> checkTogether(overrides, dynamic)).stream()
+                ? checkKeyIndex(own, false)
+                        .or(() -> checkTogether(overrides, dynamic))
+                        .or(() -> checkSafety(Map.of(), own))
+                        .stream()
                         .toList()
                 : problems;
+    }
+
+    /** Rejects the {@link UnsafeValues} that a change adds to the stored settings of a topic, rule or broker. */
+    public Optional<ConfigProblem> checkSafety(Map<String, String> stored, Map<String, String> resulting) {
+        return UnsafeValues.checkChanges(stored, resulting, node);
     }
 
     /** Rejects an index for a view or an internal topic, given the topic's own, individually valid settings. */
@@ -121,7 +129,7 @@ public final class TopicConfigs {
         }
         return TopicKeys.VIEW_KEYS.stream().anyMatch(key -> key.name().equals(name))
                 ? Optional.of(new ConfigProblem(name, value, "applies only to views and cannot be set in a rule"))
-                : RuleKeys.TABLE.check(name, value);
+                : RuleKeys.check(name, value);
     }
 
     /** Validates one setting in isolation, for AlterConfigs, and returns the problem, if any. */

@@ -150,17 +150,13 @@ public final class TopicDefaultKeys {
             "Batches that are recompressed because of compression.type use the codec's default level.";
     static final String SHARED_LOG =
             "Topics have no dedicated files. Their records are stored in the logs of their shards.";
-    static final String SET_PER_POOL =
-            "Unclean elections are enabled for all shards of a pool or for none. Use braid topics alter"
-                    + " --unclean-election to change that setting, or braid shards elect --unclean for a single"
-                    + " election.";
 
     static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = ignored(
             "unclean.leader.election.enable",
             bool(),
             "false",
             "Whether a replica that is not in the ISR can become leader as a last resort.",
-            SET_PER_POOL);
+            "Set it for each topic instead.");
     static final ConfigKey<Integer> COMPRESSION_GZIP_LEVEL = ignored(
             "compression.gzip.level",
             ConfigType.of(
@@ -191,7 +187,7 @@ public final class TopicDefaultKeys {
             longInteger(0, Long.MAX_VALUE).in("ms"),
             "60000",
             "The time to wait before a file is deleted.",
-            SHARED_LOG);
+            SHARED_LOG + " A value above the default is rejected.");
     static final ConfigKey<Boolean> LOG_PREALLOCATE = ignored(
             "log.preallocate",
             bool(),

@@ -11,6 +11,7 @@ import static io.braid.broker.config.ConfigType.oneOf;
 import static io.braid.broker.config.ConfigType.setOf;
 import static io.braid.broker.config.ConfigType.text;
 
+import io.braid.controller.UncleanElections;
 import io.braid.image.RetentionPause;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
@@ -115,6 +116,13 @@ public final class TopicKeys {
                     "Retention keeps up to this many bytes of expired records before the first retained record of a"
                             + " partition, as a Kafka segment would.")
             .defaultFrom(NodeKeys.LOG_SEGMENT_BYTES);
+
+    static final ConfigKey<Boolean> UNCLEAN_LEADER_ELECTION = key(
+            UncleanElections.TOPIC_KEY,
+            bool(),
+            "false",
+            "Whether a replica that is not in the ISR can become leader as a last resort, which loses records. A shard has such an"
+                    + " [election](../guides/operations.md#unclean-elections) only if all its topics allow it. It cannot be enabled in a rule.");
 
     public static final ConfigKey<List<String>> FOLLOWER_THROTTLED_REPLICAS = key(
             "follower.replication.throttled.replicas",
@@ -268,14 +276,13 @@ public final class TopicKeys {
                             + " They are listed only where they are set.",
                     STREAM_KEYS),
             section("Segments", "", SEGMENT_MS, SEGMENT_BYTES),
-            section("Replication", "", FOLLOWER_THROTTLED_REPLICAS),
+            section("Replication", "", UNCLEAN_LEADER_ELECTION, FOLLOWER_THROTTLED_REPLICAS),
             section("Views", "A [view](../concepts/views.md) presents several topics as one.", VIEW_KEYS),
             section("Dead letters", "", DEAD_LETTER_GROUP_ENABLE),
             section("Tiered storage", "", REMOTE_STORAGE_ENABLE, LOCAL_RETENTION_MS, LOCAL_RETENTION_BYTES),
             section(
                     "Keys that have no effect",
                     "",
-                    like("unclean.leader.election.enable", TopicDefaultKeys.UNCLEAN_LEADER_ELECTION),
                     like("compression.gzip.level", TopicDefaultKeys.COMPRESSION_GZIP_LEVEL),
                     like("compression.lz4.level", TopicDefaultKeys.COMPRESSION_LZ4_LEVEL),
                     like("compression.zstd.level", TopicDefaultKeys.COMPRESSION_ZSTD_LEVEL),
@@ -290,13 +297,15 @@ public final class TopicKeys {
                     like("file.delete.delay.ms", TopicDefaultKeys.LOG_SEGMENT_DELETE_DELAY_MS),
                     like("preallocate", TopicDefaultKeys.LOG_PREALLOCATE),
                     key("remote.log.copy.disable", bool(), "false", "Whether copying to remote storage is disabled.")
-                            .ignored("With an object store, the records of all topics are archived."),
+                            .ignored(
+                                    "With an object store, the records of all topics are archived, so true is rejected."),
                     key(
                                     "remote.log.delete.on.disable",
                                     bool(),
                                     "false",
                                     "Whether remote data is deleted when remote storage is disabled.")
-                            .ignored("Archived records remain readable until retention deletes them."),
+                            .ignored(
+                                    "Archived records remain until retention deletes them. With an object store, true is rejected."),
                     key(
                                     "remote.copy.lag.ms",
                                     longInteger(-1, Long.MAX_VALUE).in("ms"),

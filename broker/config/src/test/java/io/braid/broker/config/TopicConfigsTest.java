@@ -148,7 +148,7 @@ class TopicConfigsTest {
     @CsvSource({
         "preallocate, log.preallocate",
         "flush.messages, log.flush.interval.messages",
-        "unclean.leader.election.enable, unclean.leader.election.enable",
+        "unclean.leader.election.enable, ''",
         "segment.jitter.ms, ''",
         "leader.replication.throttled.replicas, ''",
     })

@@ -36,7 +36,8 @@ final class ConfigurationPage {
             key is only logged (`event=variables_unused`).
 
             Keys have Kafka's names where the meaning is the same. Keys from Kafka's `server.properties` that have no effect in Braid
-            are accepted and logged at startup. Quotes around a value are removed, except for secrets. A path may start with `~/`.
+            are accepted and logged at startup, unless their value promises more safety or privacy than Braid gives.
+            Quotes around a value are removed, except for secrets. A path may start with `~/`.
 
             The *Update* column shows how a node key can be changed. A `static` key is read once at startup. A `dynamic` key can also
             be updated while the node runs, either for one broker or, with an empty broker name, for all brokers. Like Kafka, which

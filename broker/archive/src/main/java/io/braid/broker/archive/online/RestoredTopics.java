@@ -2,6 +2,7 @@ package io.braid.broker.archive.online;
 
 import io.braid.broker.admin.AdminHandlers;
 import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.UnsafeValues;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.ConfigChange;
@@ -207,6 +208,9 @@ record RestoredTopics(RestoreNode node) {
                 .removeIf(one -> TopicKeys.TABLE.find(one.getKey()).isEmpty()
                         || one.getValue().equals(inherited.get(one.getKey())));
         configs.putAll(source.configs());
+        // Rejecting these values would block the recovery.
+        configs.entrySet().removeIf(one -> UnsafeValues.check(one.getKey(), one.getValue(), true)
+                .isPresent());
         configs.keySet().removeIf(key -> key.endsWith(".throttled.replicas"));
         configs.put(PAUSED, "true");
         configs.remove(RetentionPause.OWNER_KEY);

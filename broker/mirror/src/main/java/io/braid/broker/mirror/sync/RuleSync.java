@@ -4,6 +4,7 @@ import io.braid.broker.config.ConfigProblem;
 import io.braid.broker.config.RuleKeys;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.UnsafeValues;
 import io.braid.broker.config.ViewRecords;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
@@ -146,7 +147,9 @@ final class RuleSync {
         if (SettingRules.enablesTiering(key, value)) {
             return Optional.of(SettingRules.TIERING_IS_LOCAL);
         }
-        Optional<String> invalid = RuleKeys.TABLE.check(key, value).map(ConfigProblem::message);
+        Optional<String> invalid = RuleKeys.check(key, value)
+                .or(() -> UnsafeValues.check(key, value, true))
+                .map(ConfigProblem::message);
         if (invalid.isEmpty()
                 && REPLICA_COUNTS.contains(key)
                 && Long.parseLong(value.trim()) > image.brokers().size()) {

@@ -3,6 +3,7 @@ package io.braid.broker.mirror.sync;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ConfigProblem;
 import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.UnsafeValues;
 import io.braid.broker.config.ViewRecords;
 import io.braid.controller.Limits;
 import io.braid.image.Configs;
@@ -162,7 +163,9 @@ public final class SettingRules {
         if (value.length() > Limits.MAX_CONFIG_VALUE) {
             return Optional.of("is too long");
         }
-        Optional<String> invalid = key.check(value).map(ConfigProblem::reason);
+        Optional<String> invalid = key.check(value).map(ConfigProblem::reason).or(() -> UnsafeValues.check(
+                        key.name(), value, true)
+                .map(unsafe -> "promises a protection that Braid does not give"));
         if (invalid.isEmpty()
                 && key.equals(TopicKeys.MIN_INSYNC_REPLICAS)
                 && TopicKeys.MIN_INSYNC_REPLICAS.type().parse(value) > replicas) {

@@ -81,6 +81,17 @@ class TopicSyncTest {
     }
 
     @Test
+    void settingThatBraidCannotKeepIsReportedInsteadOfCopied() {
+        cluster.put("a.private", 1, Map.of("remote.log.copy.disable", "true"), Map.of());
+
+        assertThat(cluster.syncTopics())
+                .singleElement()
+                .asString()
+                .startsWith("setting remote.log.copy.disable=true: not copied");
+        assertThat(configs("a.private")).isEmpty();
+    }
+
+    @Test
     void topicWithUnreadableSettingsKeepsEverythingUntilTheyCanBeRead() {
         cluster.topics.put("a.t", new SourceTopic("a.t", Uuid.ZERO_UUID, 1, Optional.empty()));
         assertThat(cluster.syncTopics()).singleElement().asString().contains("DescribeConfigs");
