@@ -17,6 +17,9 @@ public final class AppendCondition {
     /** The field's tag, far above the tags that Kafka uses. */
     public static final int TAG = 10_010;
 
+    /** The tag of the leader epoch (int32) in which the end offset is required. Ignored below {@code metadata.version} 17. */
+    public static final int EPOCH_TAG = 10_015;
+
     public static final short FIRST_VERSION = 9;
     public static final short FIRST_LEVEL = 8;
 
@@ -33,6 +36,16 @@ public final class AppendCondition {
     /** Returns the required end offset, or empty if the batch is unconditional. */
     public static OptionalLong of(PartitionProduceData batch) {
         return TaggedValues.findLong(batch, TAG);
+    }
+
+    /** Makes a conditional batch conflict at a leader of another epoch, whose log may have other records at the same offsets. */
+    public static void addEpoch(PartitionProduceData batch, int leaderEpoch) {
+        TaggedValues.addInt(batch, EPOCH_TAG, leaderEpoch);
+    }
+
+    /** Returns the required leader epoch, or -1. */
+    public static int epochOf(PartitionProduceData batch) {
+        return TaggedValues.findInt(batch, EPOCH_TAG, -1);
     }
 
     /** Adds the partition's actual end offset to a response. */

@@ -138,6 +138,7 @@ public class FrameReadable implements Readable {
     public List<RawTaggedField> readUnknownTaggedField(List<RawTaggedField> fields, int tag, int size) {
         checkPlainLength(size);
         if ((tag == AppendCondition.TAG && size == Long.BYTES)
+                || tag == AppendCondition.EPOCH_TAG
                 || tag == KeyCondition.TAG
                 || tag == DeletionCondition.TAG
                 || tag == KeyPlacementTag.TAG

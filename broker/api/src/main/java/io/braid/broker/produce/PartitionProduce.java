@@ -47,6 +47,7 @@ final class PartitionProduce extends ResolvedPartition {
     private final ByteBuffer records;
     private final int sizeBytes;
     private final OptionalLong expectedEndOffset;
+    private final int expectedEpoch;
     private final boolean wantsEpoch;
     private final boolean forwarded;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
@@ -70,6 +71,7 @@ final class PartitionProduce extends ResolvedPartition {
         this.records = sent.records() == null ? null : ((MemoryRecords) sent.records()).buffer();
         this.sizeBytes = records == null ? 0 : records.remaining();
         this.expectedEndOffset = AppendCondition.of(sent);
+        this.expectedEpoch = expectedEndOffset.isPresent() ? AppendCondition.epochOf(sent) : -1;
         this.wantsEpoch = !sent.unknownTaggedFields().isEmpty() && LeaderEpochTag.in(sent) >= 0;
         try {
             expectedVersion = KeyCondition.of(sent);
@@ -314,7 +316,7 @@ final class PartitionProduce extends ResolvedPartition {
         append = newAppend(checked.batch(), durability, checked.logAppendTimeMs())
                 .checkedBy(stream);
         if (expectedEndOffset.isPresent()) {
-            append.onlyAt(expectedEndOffset.getAsLong());
+            append.onlyAt(expectedEndOffset.getAsLong()).onlyIn(expectedEpoch);
         }
         append.withKeys(
                 placement, checked.keys() == null ? null : checked.keys().hashes());

@@ -115,7 +115,9 @@ record ProduceResponder(Supplier<ClusterImage> image, TopicRules rules, TrafficL
                     .versionAfter(p.append())
                     .ifPresent(version -> KeyCondition.addVersion(reply, version));
         }
-        if (p.wantsEpoch()) {
+        if (p.wantsEpoch() && p.append() != null && p.append().leaderEpoch() >= 0) {
+            LeaderEpochTag.add(reply, p.append().leaderEpoch());
+        } else if (p.wantsEpoch()) {
             image.get()
                     .shard(p.shardId())
                     .ifPresent(shard -> LeaderEpochTag.add(reply, p.leaderEpoch(shard.leaderEpoch())));

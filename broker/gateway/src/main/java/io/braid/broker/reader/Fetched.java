@@ -127,7 +127,7 @@ public record Fetched(
     }
 
     /** Returns the leader epoch of the last batch that starts below an offset, or -1. */
-    int epochBelow(long offset) {
+    public int epochBelow(long offset) {
         int epoch = large.map(Large::epoch).orElse(UNKNOWN);
         for (int at = batches.position();
                 at + BatchHeader.SIZE <= batches.limit() && BatchHeader.baseOffset(batches, at) < offset;

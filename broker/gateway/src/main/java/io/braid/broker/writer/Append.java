@@ -12,6 +12,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * One or more records that a partition stores atomically.
  *
  * @param expectedEnd the offset at which the partition must end
+ * @param expectedEpoch the leader epoch in which it must end there, or -1 for any
  * @param expectedVersion the version that the records' only key must have
  */
 public record Append(
@@ -20,13 +21,14 @@ public record Append(
         List<SimpleRecord> records,
         StreamChange change,
         OptionalLong expectedEnd,
+        int expectedEpoch,
         Optional<KeyVersion> expectedVersion) {
     public static Append of(TopicImage topic, int partition, List<SimpleRecord> records) {
-        return new Append(topic, partition, records, StreamChange.NONE, OptionalLong.empty(), Optional.empty());
+        return new Append(topic, partition, records, StreamChange.NONE, OptionalLong.empty(), -1, Optional.empty());
     }
 
     public Append with(StreamChange other) {
-        return new Append(topic, partition, records, other, expectedEnd, expectedVersion);
+        return new Append(topic, partition, records, other, expectedEnd, expectedEpoch, expectedVersion);
     }
 
     /** Returns whether one batch can serve both appends, given that they are for the same partition. */

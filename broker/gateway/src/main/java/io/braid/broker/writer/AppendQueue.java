@@ -235,6 +235,9 @@ final class AppendQueue {
                     .setIndex(first.partition())
                     .setRecords(MemoryRecords.readableRecords(first.change().batch(producerId, epoch, records)));
             first.expectedEnd().ifPresent(offset -> AppendCondition.add(data, offset));
+            if (first.expectedEpoch() >= 0) {
+                AppendCondition.addEpoch(data, first.expectedEpoch());
+            }
             first.expectedVersion().ifPresent(version -> KeyCondition.add(data, version));
             LeaderEpochTag.add(data, 0);
             TopicProduceData topic = request.topicData().find("", batch.id.topicId());

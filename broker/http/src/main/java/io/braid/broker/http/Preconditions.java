@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * The {@code If-Match} and {@code If-None-Match} headers of a request (RFC 9110, section 13). Tags are accepted without quotes too. A tag without a topic
- * id, such as {@code 17}, matches {@code 17@ID}. Immutable.
+ * id, such as {@code 17}, matches {@code 17@ID}, and both match {@code 17@ID~EPOCH}. Immutable.
  */
 public final class Preconditions {
     private static final Pattern ELEMENT = Pattern.compile("(W/)?\"([^\"]*)\"|[^\\s,\"]+");
@@ -86,7 +86,8 @@ public final class Preconditions {
     }
 
     private static Predicate<String> among(List<String> current) {
-        return given -> current.stream().anyMatch(tag -> tag.equals(given) || tag.startsWith(given + "@"));
+        return given -> current.stream()
+                .anyMatch(tag -> tag.equals(given) || tag.startsWith(given + "@") || tag.startsWith(given + "~"));
     }
 
     /** Replaces a successful response to GET or HEAD with 412 or 304 if a precondition is false. */

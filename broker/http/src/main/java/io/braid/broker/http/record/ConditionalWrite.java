@@ -3,11 +3,10 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
-import io.netty.handler.codec.http.HttpResponseStatus;
+import io.braid.broker.http.record.PartitionEnds.End;
+import io.braid.broker.reader.Position;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
@@ -15,13 +14,13 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Applies HTTP preconditions to a write. A conditional append can require only one end offset, so this class tries an
  * offset that satisfies the preconditions. If the partition reports a different end offset that also satisfies them, it
- * retries with that offset. Immutable.
+ * retries with that offset. A tag with a leader epoch is first tried in that epoch. A later leader reports a conflict, and the retry requires its
+ * epoch if the partition still has that tag. Immutable.
  *
  * @param copiedEnd the offset up to which the tags of a link's source describe the same records here, or -1
- * @param writing prepares a write that requires the given end offset, or an unconditional write if it is empty
  */
 record ConditionalWrite(
-        Preconditions conditions, TopicTag tag, long copiedEnd, Function<OptionalLong, RecordWriting> writing) {
+        Preconditions conditions, TopicTag tag, long copiedEnd, PartitionEnds ends, RecordWriting writing) {
     private static final int MAX_ATTEMPTS = 20;
 
     /** Returns whether a write may create its topic. A missing topic satisfies {@code If-Match: "0"}. */
@@ -30,27 +29,45 @@ record ConditionalWrite(
                 || conditions.requiredTags().orElse(List.of()).contains("0");
     }
 
-    /** Returns whether the preconditions have a tag of a link's source. */
-    static boolean namesSource(Preconditions conditions, TopicTag tag) {
-        return Stream.concat(conditions.requiredTags().orElse(List.of()).stream(), conditions.excludedTags().stream())
-                .anyMatch(tag::isFromSource);
+    /** @param created whether the topic was missing when the request arrived */
+    static boolean alwaysHolds(Preconditions conditions, boolean created) {
+        return !conditions.requiresAbsence()
+                && conditions.requiredTags().isEmpty()
+                && (created || conditions.excludedTags().isEmpty());
     }
 
-    /** @param created whether the topic was missing when the request arrived */
+    /** Returns whether the preconditions have a tag of a link's source. */
+    static boolean namesSource(Preconditions conditions, TopicTag tag) {
+        return tags(conditions).anyMatch(tag::isFromSource);
+    }
+
+    private static Stream<String> tags(Preconditions conditions) {
+        return Stream.concat(conditions.requiredTags().orElse(List.of()).stream(), conditions.excludedTags().stream());
+    }
+
+    static HttpError failed(String message, End end) {
+        return HttpError.preconditionFailed(message)
+                .withNumber("end", end.offset())
+                .with("etag", TopicTag.quote(end.tag()));
+    }
+
     CompletableFuture<Response> write(boolean created) {
         if (conditions.requiresAbsence()) {
-            RecordWriting first = writing.apply(OptionalLong.of(0));
-            return created ? first.write() : first.reject("If-None-Match: * requires that the topic does not exist");
+            return created
+                    ? attempt(Position.at(0), 1)
+                    : reject("If-None-Match: * requires that the topic does not exist");
         }
-        if (conditions.requiredTags().isEmpty()
-                && (created || conditions.excludedTags().isEmpty())) {
-            return writing.apply(OptionalLong.empty()).write();
-        }
-        OptionalLong end = candidates().filter(this::accepts).findFirst();
-        if (end.isPresent()) {
-            return attempt(end.getAsLong(), MAX_ATTEMPTS);
-        }
-        return writing.apply(OptionalLong.of(0)).reject(mismatch());
+        return candidates()
+                .filter(end -> accepts(new End(end.offset(), tag.text(ends.partition(), end))))
+                .findFirst()
+                .map(end -> attempt(end, MAX_ATTEMPTS))
+                .orElseGet(() -> reject(mismatch()));
+    }
+
+    private CompletableFuture<Response> reject(String reason) {
+        return ends.current().thenApply(end -> {
+            throw failed(reason, end);
+        });
     }
 
     private String mismatch() {
@@ -63,36 +80,52 @@ record ConditionalWrite(
                 : "no end offset can satisfy the preconditions; use a strong tag such as \"17\" in If-Match";
     }
 
-    private LongStream candidates() {
+    /** Omits the offsets at which only the epoch could tell whether {@code If-None-Match} holds. */
+    private Stream<Position> candidates() {
+        List<String> excluded = conditions.excludedTags();
+        List<Position> excludedEnds = excluded.stream()
+                .flatMap(text -> tag.endIn(text).stream())
+                .filter(Position::hasEpoch)
+                .toList();
         return conditions
                 .requiredTags()
-                .map(tags -> tags.stream()
-                        .map(TopicTag::strip)
-                        .filter(offset -> offset.matches("[0-9]{1,18}"))
-                        .mapToLong(Long::parseLong))
-                .orElseGet(() ->
-                        LongStream.rangeClosed(0, conditions.excludedTags().size()));
+                .map(tags -> tags.stream().flatMap(text -> tag.endIn(text).stream()))
+                .orElseGet(() -> LongStream.rangeClosed(0, excluded.size()).mapToObj(Position::at))
+                .filter(end ->
+                        end.hasEpoch() || excludedEnds.stream().noneMatch(other -> other.offset() == end.offset()));
     }
 
-    private boolean accepts(long end) {
-        Stream<String> ids =
-                Stream.concat(Stream.of(tag.topicId()), tag.sourceId().filter(id -> end <= copiedEnd).stream());
-        return conditions.holdFor(ids.map(id -> end + "@" + id).toList());
+    private boolean accepts(End end) {
+        String plain = end.offset() + "@" + tag.topicId();
+        Stream<String> ofSource = tags(conditions)
+                .filter(text ->
+                        end.offset() <= copiedEnd && tag.isFromSource(text) && text.startsWith(end.offset() + "@"));
+        return conditions.holdFor(
+                Stream.concat(Stream.of(plain, end.tag()), ofSource).toList());
     }
 
-    private CompletableFuture<Response> attempt(long end, int attemptsLeft) {
-        return writing.apply(OptionalLong.of(end)).write().exceptionallyCompose(failure -> {
-            OptionalLong actual = failure.getCause() instanceof HttpError rejection
-                            && rejection.status().equals(HttpResponseStatus.PRECONDITION_FAILED)
-                    ? rejection.number("end")
-                    : OptionalLong.empty();
-            if (actual.isEmpty() || actual.getAsLong() == end || !accepts(actual.getAsLong())) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            if (attemptsLeft == 1) {
-                throw HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the end of the partition keeps changing; retry later");
-            }
-            return attempt(actual.getAsLong(), attemptsLeft - 1);
-        });
+    private CompletableFuture<Response> attempt(Position expected, int attemptsLeft) {
+        RecordWriting attempt = writing.onlyAt(expected);
+        return attempt.write().exceptionallyCompose(failure -> attempt.actualEnd()
+                .map(actual -> ends.at(actual).thenCompose(end -> {
+                    if (actual.equals(expected) || !accepts(end)) {
+                        throw failed(conflict(expected, end), end);
+                    }
+                    if (attemptsLeft == 1) {
+                        throw HttpError.of(
+                                Errors.BROKER_NOT_AVAILABLE, "the end of the partition keeps changing; retry later");
+                    }
+                    return attempt(actual, attemptsLeft - 1);
+                }))
+                .orElseGet(() -> CompletableFuture.failedFuture(failure)));
+    }
+
+    private String conflict(Position expected, End end) {
+        String partition =
+                "partition " + ends.partition() + " of " + ends.topic().name();
+        return end.offset() == expected.offset()
+                ? partition + " may have other records below offset " + end.offset()
+                        + " than the ETag covers; read it again"
+                : "the end offset of " + partition + " is " + end.offset() + ", not " + expected.offset();
     }
 }

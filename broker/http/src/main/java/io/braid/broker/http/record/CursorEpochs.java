@@ -113,6 +113,14 @@ final class CursorEpochs {
         return text(positions(offsets, this::epochOf));
     }
 
+    /** Returns the ETag of an offset that this read has reached. */
+    CompletableFuture<String> etag(int partition, long offset) {
+        Position seen = new Position(offset, epochOf(partition));
+        return new PartitionEnds(client, topic, partition, cluster::image)
+                .at(seen)
+                .thenApply(PartitionEnds.End::tag);
+    }
+
     /** Returns the end of a cursor, which is empty while some nodes may be unable to parse it. */
     String text(Map<Integer, Position> positions) {
         StringJoiner text = new StringJoiner(",", "~", "").setEmptyValue("");

@@ -67,7 +67,7 @@ final class KeyFilterReading {
     }
 
     private CompletableFuture<Optional<Response>> respond() {
-        return CompletableFuture.completedFuture(
-                Optional.of(page.toResponse(scan.positions(), scan.cursor(), scan.coverage())));
+        return page.toTaggedResponse(scan.positions(), scan.cursor(), scan.coverage(), -1)
+                .thenApply(Optional::of);
     }
 }

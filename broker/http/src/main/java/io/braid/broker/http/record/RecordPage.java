@@ -2,11 +2,13 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
+import io.braid.broker.reader.Position;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /** Collects the records of one response. For {@code last:N}, it keeps the newest. Used by one thread at a time. */
 final class RecordPage {
@@ -44,7 +46,7 @@ final class RecordPage {
         if (query.epochs().truncated()) {
             warnings.add(ScanWarning.LOG_TRUNCATED);
         }
-        Response response = Response.json(Fields.of("records", RecordJson.of(records, query.format()))
+        return Response.json(Fields.of("records", RecordJson.of(records, query.format()))
                 .with("next", next)
                 .with("cursor", query.tag().appendTo(cursor))
                 .with("scannedBytes", coverage.scannedBytes())
@@ -54,9 +56,24 @@ final class RecordPage {
                 .with("start", coverage.start())
                 .with("end", coverage.end())
                 .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings)));
-        return next.size() == 1
-                ? response.with(
-                        "etag", query.tag().etag(next.values().iterator().next()))
-                : response;
+    }
+
+    /**
+     * Adds the ETag to a page that ends in one partition.
+     *
+     * @param lastEpoch the leader epoch of the last batch that the read fetched, or -1 to look it up
+     */
+    CompletableFuture<Response> toTaggedResponse(
+            Map<Integer, Long> next, String cursor, Coverage coverage, int lastEpoch) {
+        Response response = toResponse(next, cursor, coverage);
+        if (next.size() != 1) {
+            return CompletableFuture.completedFuture(response);
+        }
+        int partition = next.keySet().iterator().next();
+        long offset = next.get(partition);
+        CompletableFuture<String> tag = lastEpoch >= 0
+                ? CompletableFuture.completedFuture(query.tag().text(partition, new Position(offset, lastEpoch)))
+                : query.epochs().etag(partition, offset);
+        return tag.thenApply(text -> response.with("etag", TopicTag.quote(text)));
     }
 }

@@ -48,6 +48,7 @@ final class RecordReading {
     private boolean overQuota;
     private Set<ScanWarning> warnings = Set.of();
     private int nextBytes = FIRST_BYTES;
+    private int lastEpoch = -1;
 
     /** @param readings limits the reads that are not small */
     RecordReading(
@@ -102,7 +103,7 @@ final class RecordReading {
         nextBytes = 2 * FIRST_BYTES;
         List<Fetched> found = all.stream().filter(one -> one.sizeBytes() > 0).toList();
         if (found.isEmpty()) {
-            return CompletableFuture.completedFuture(toResponse());
+            return toResponse();
         }
         if (!call.client().isOnLoop() || found.stream().anyMatch(decoder::decodesAny)) {
             return holding(
@@ -114,7 +115,7 @@ final class RecordReading {
         decoder.restartClock();
         buffer(found);
         long bytes = merge.heldBytes();
-        return fillPage(false) ? CompletableFuture.completedFuture(toResponse()) : holding(bytes, this::step);
+        return fillPage(false) ? toResponse() : holding(bytes, this::step);
     }
 
     /** Continues in a turn. If the budget has no room for the records meanwhile, the read starts over in that turn. */
@@ -216,14 +217,14 @@ final class RecordReading {
     private CompletableFuture<Response> step() {
         long left = query.maxBytes() - scannedBytes;
         if (fillPage(false)) {
-            return CompletableFuture.completedFuture(toResponse());
+            return toResponse();
         }
         if (left <= 0
                 || overQuota
                 || merge.heldBytes() > MAX_HELD_BYTES
                 || call.client().runtime().nowNs() - startNs > MAX_NS) {
             fillPage(true);
-            return CompletableFuture.completedFuture(toResponse());
+            return toResponse();
         }
         int bytes = (int) Math.min(left, nextBytes);
         nextBytes = Math.min(LARGEST_BYTES, nextBytes * 2);
@@ -257,6 +258,7 @@ final class RecordReading {
                     record -> buffer(partition, record),
                     (offset, timestampMs, size) -> merge.add(StoredRecord.large(partition, offset, timestampMs, size)));
             merge.markScanned(partition, next);
+            lastEpoch = Math.max(lastEpoch, fetched.epochBelow(next));
         }
         // The leader returned nothing below the end offset; a leader election may be in progress.
         if (scannedBytes == before) {
@@ -274,11 +276,12 @@ final class RecordReading {
         return merge.waiting(partition) < query.limit() && merge.heldBytes() <= MAX_HELD_BYTES && decoder.hasTime();
     }
 
-    private Response toResponse() {
+    private CompletableFuture<Response> toResponse() {
         Map<Integer, Long> next = merge.positions();
-        return page.toResponse(
+        return page.toTaggedResponse(
                 next,
                 Positions.text(next) + query.epochs().suffix(next),
-                new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings));
+                new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings),
+                source.topic().isView() ? -1 : lastEpoch);
     }
 }

@@ -19,9 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
@@ -183,10 +181,9 @@ public final class RecordRoutes {
             Preconditions conditions = call.preconditions();
             Optional<TopicImage> topic = cluster.topic(call, name);
             if (topic.isEmpty() && !ConditionalWrite.allowsCreation(conditions)) {
-                throw RecordWriting.preconditionFailed(
+                throw ConditionalWrite.failed(
                         "topic " + name + " does not exist or was deleted; use If-Match: \"0\" to create it",
-                        0,
-                        "\"0\"");
+                        new PartitionEnds.End(0, "0"));
             }
             return (topic.isPresent() ? CompletableFuture.completedFuture(topic.get()) : created(call, name))
                     .thenCompose(to -> write(call, origin, to, records, topic.isEmpty()));
@@ -197,11 +194,17 @@ public final class RecordRoutes {
             Call call, RecordWriting.Origin origin, TopicImage topic, List<NewRecord> records, boolean created) {
         Preconditions conditions = call.preconditions();
         TopicTag tag = TopicTag.of(topic, cluster.image());
-        Function<OptionalLong, RecordWriting> writing = end -> RecordWriting.of(origin, topic, tag, records, end);
+        RecordWriting writing = RecordWriting.of(origin, topic, tag, records);
+        if (ConditionalWrite.alwaysHolds(conditions, created)) {
+            return writing.write();
+        }
+        PartitionEnds ends = new PartitionEnds(call.client(), topic, writing.onlyPartition(), cluster::image);
         CompletableFuture<Long> copiedEnd = ConditionalWrite.namesSource(conditions, tag)
-                ? writing.apply(OptionalLong.of(0)).copiedEnd()
+                ? new RecordSource(call.client(), topic)
+                        .copiedEnds(List.of(ends.partition()))
+                        .thenApply(copied -> copied.get(ends.partition()))
                 : CompletableFuture.completedFuture(-1L);
-        return copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, writing).write(created));
+        return copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, ends, writing).write(created));
     }
 
     /** Auto-creates the topic under the same conditions as for a Kafka producer. */

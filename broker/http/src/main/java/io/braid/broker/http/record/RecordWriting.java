@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ProducerHeaders;
+import io.braid.broker.reader.Position;
 import io.braid.broker.writer.Append;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
@@ -17,6 +18,7 @@ import io.braid.protocol.json.JsonBody;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
@@ -51,7 +53,9 @@ final class RecordWriting {
     private final Client client;
     private final TopicImage topic;
     private final TopicTag tag; // null for an append to a key, whose ETag is the key's version
-    private final OptionalLong expectedEnd;
+    private Optional<Position> expectedEnd = Optional.empty();
+    private Optional<Position> actualEnd = Optional.empty();
+    private int leaderEpoch = Position.NO_EPOCH;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
     private final List<Written> records = new ArrayList<>();
 
@@ -93,18 +97,15 @@ final class RecordWriting {
         }
     }
 
-    private RecordWriting(Origin origin, TopicImage topic, TopicTag tag, OptionalLong expectedEnd) {
+    private RecordWriting(Origin origin, TopicImage topic, TopicTag tag) {
         this.origin = origin;
         this.client = origin.client();
         this.topic = topic;
         this.tag = tag;
-        this.expectedEnd = expectedEnd;
     }
 
-    /** Prepares a write. If {@code onlyAt} is present, the write succeeds only if the partition ends there. */
-    static RecordWriting of(
-            Origin origin, TopicImage topic, TopicTag tag, List<NewRecord> records, OptionalLong onlyAt) {
-        RecordWriting writing = new RecordWriting(origin, topic, tag, onlyAt);
+    static RecordWriting of(Origin origin, TopicImage topic, TopicTag tag, List<NewRecord> records) {
+        RecordWriting writing = new RecordWriting(origin, topic, tag);
         // A retry must reach the same partition.
         int withoutKey = origin.producer()
                 .map(producer -> Math.floorMod(producer.id(), topic.partitionCount()))
@@ -112,16 +113,34 @@ final class RecordWriting {
         for (NewRecord record : records) {
             writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
         }
-        if (onlyAt.isPresent() && !writing.isOnePartition()) {
+        return writing;
+    }
+
+    /** Returns a write of the same records that requires an end offset, and a leader epoch if the position has one. */
+    RecordWriting onlyAt(Position end) {
+        RecordWriting writing = new RecordWriting(origin, topic, tag);
+        writing.expectedEnd = Optional.of(end);
+        records.forEach(one -> writing.records.add(new Written(one.partition, one.given)));
+        return writing;
+    }
+
+    /** Returns the partition of a conditional write. */
+    int onlyPartition() {
+        if (!isOnePartition()) {
             throw HttpError.invalid(
                     "a precondition applies to the end of one partition: give all records the same partition or key");
         }
-        return writing;
+        return records.get(0).partition;
+    }
+
+    /** Returns the end offset and the leader's epoch if they conflicted with {@link #onlyAt}. */
+    Optional<Position> actualEnd() {
+        return actualEnd;
     }
 
     /** Prepares a write of records with one key. If {@code onlyAt} is present, the key must be at that version. */
     static RecordWriting ofKey(Origin origin, TopicImage topic, List<NewRecord> records, Optional<KeyVersion> onlyAt) {
-        RecordWriting writing = of(origin, topic, null, records, OptionalLong.empty());
+        RecordWriting writing = of(origin, topic, null, records);
         writing.expectedVersion = onlyAt;
         if (!writing.isOnePartition()) {
             throw HttpError.invalid("the records of a key name different partitions; omit partition");
@@ -131,23 +150,6 @@ final class RecordWriting {
 
     CompletableFuture<Response> write() {
         return writeFrom(0).thenApply(done -> toResponse());
-    }
-
-    /** Returns the offset up to which the partition of a conditional write has the records of its link's source. */
-    CompletableFuture<Long> copiedEnd() {
-        int partition = records.get(0).partition;
-        return new RecordSource(client, topic).copiedEnds(List.of(partition)).thenApply(ends -> ends.get(partition));
-    }
-
-    /** Fails with a precondition error that reports the partition's current end offset. Writes nothing. */
-    CompletableFuture<Response> reject(String reason) {
-        int partition = records.get(0).partition;
-        return new RecordSource(client, topic)
-                .offsets(List.of(partition), RecordSource.LATEST)
-                .thenApply(ends -> {
-                    long end = ends.get(partition);
-                    throw preconditionFailed(reason, end, tag.etag(end));
-                });
     }
 
     /** Chooses the key's home, or else the partition that Kafka's producer would. */
@@ -200,7 +202,9 @@ final class RecordWriting {
         StreamChange change = origin.producer()
                 .map(producer -> StreamChange.of(producer, null, false).with(StreamChange.SPARSE))
                 .orElse(StreamChange.NONE);
-        Append append = new Append(topic, batch.get(0).partition, given, change, expectedEnd, expectedVersion);
+        OptionalLong end = expectedEnd.stream().mapToLong(Position::offset).findFirst();
+        int epoch = expectedEnd.map(Position::epoch).orElse(Position.NO_EPOCH);
+        Append append = new Append(topic, batch.get(0).partition, given, change, end, epoch, expectedVersion);
         return origin.writer()
                 .append(client.sender(), append)
                 .thenAccept(response -> settle(batch, response))
@@ -248,6 +252,7 @@ final class RecordWriting {
             });
             return;
         }
+        leaderEpoch = LeaderEpochTag.in(response);
         Optional<HttpError> error = errorOf(batch, response);
         for (int i = 0; i < batch.size(); i++) {
             Written one = batch.get(i);
@@ -263,7 +268,8 @@ final class RecordWriting {
         Errors error = Errors.forCode(response.errorCode());
         OptionalLong end = AppendCondition.endIn(response);
         if (end.isPresent()) {
-            return Optional.of(endOffsetMismatch(response.index(), end.getAsLong()));
+            actualEnd = Optional.of(new Position(end.getAsLong(), leaderEpoch));
+            return Optional.of(HttpError.preconditionFailed(response.errorMessage()));
         }
         if (error == KeyCondition.CONFLICT && expectedVersion.isPresent()) {
             byte[] key = Utils.toArray(batch.get(0).given.record().key());
@@ -290,18 +296,6 @@ final class RecordWriting {
                                 batch.get(response.recordErrors().get(0).batchIndex())) + " of the request)";
     }
 
-    private HttpError endOffsetMismatch(int partition, long end) {
-        return preconditionFailed(
-                "the end offset of partition " + partition + " of " + topic.name() + " is " + end + ", not "
-                        + expectedEnd.getAsLong(),
-                end,
-                tag.etag(end));
-    }
-
-    static HttpError preconditionFailed(String message, long end, String etag) {
-        return HttpError.preconditionFailed(message).withNumber("end", end).with("etag", etag);
-    }
-
     private boolean isOnePartition() {
         return records.stream().allMatch(one -> one.partition == records.get(0).partition);
     }
@@ -325,7 +319,7 @@ final class RecordWriting {
     private Optional<String> etag() {
         long last = records.get(records.size() - 1).offset;
         if (tag != null) {
-            return Optional.of(tag.etag(last + 1));
+            return Optional.of(TopicTag.quote(tag.text(records.get(0).partition, new Position(last + 1, leaderEpoch))));
         }
         KeyPlacement placement = topic.keyPlacement();
         long lastMs = records.get(records.size() - 1).timestampMs;

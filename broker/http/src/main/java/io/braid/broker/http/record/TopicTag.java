@@ -1,23 +1,27 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.reader.Position;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /**
  * Ties a position (an ETag, an event id or a cursor) to a topic id, so that it is not applied to a later topic with the
  * same name. The id follows the offsets: {@code 0:17,3:5@Xc0VbAq3TlWb8yFhJ1n5Zg}. A position without an id is valid for
- * any topic. An event id or a cursor can end with the partitions' leader epochs, such as {@code ~0:2,3:1}. Immutable.
+ * any topic. It can end with the partitions' leader epochs, such as {@code ~0:2,3:1}. Immutable.
  *
  * @param topicId the id of the topic that currently has the name
  * @param sourceId the id of the topic that a link copied it from, whose positions are valid as far as it was copied
  * @param enabled whether responses include the id; false while the cluster may contain nodes that cannot parse it
+ * @param withEpochs likewise for the leader epoch in an ETag
  */
-record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
+record TopicTag(String topicId, Optional<String> sourceId, boolean enabled, boolean withEpochs) {
+    private static final Pattern END = Pattern.compile("([0-9]{1,18})(?:@[^~]*(?:~[0-9]+:([0-9]{1,9}))?)?");
     private static final Pattern TAGGED = Pattern.compile(".*@[A-Za-z0-9_-]{22}(~[0-9:,]*)?");
 
     static TopicTag of(TopicImage topic, ClusterImage image) {
@@ -26,7 +30,8 @@ record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
                 Optional.of(topic.sourceId())
                         .filter(id -> !id.equals(Uuid.ZERO_UUID))
                         .map(Uuid::toString),
-                image.metadataVersion() >= MetadataVersion.HTTP_TOPIC_IDS);
+                image.metadataVersion() >= MetadataVersion.HTTP_TOPIC_IDS,
+                image.metadataVersion() >= MetadataVersion.ETAG_EPOCHS);
     }
 
     /** Returns a position without its topic id. */
@@ -61,7 +66,22 @@ record TopicTag(String topicId, Optional<String> sourceId, boolean enabled) {
         return enabled ? position.substring(0, end) + "@" + topicId + position.substring(end) : position;
     }
 
-    String etag(long offset) {
-        return "\"" + appendTo(Long.toString(offset)) + "\"";
+    /** Returns the ETag of a partition's end without quotes, such as {@code 17@Xc0VbAq3TlWb8yFhJ1n5Zg~0:2}. */
+    String text(int partition, Position end) {
+        return appendTo(end.offset() + (withEpochs && end.hasEpoch() ? "~" + partition + ":" + end.epoch() : ""));
+    }
+
+    /** Returns the end that an ETag names, whichever topic and partition it belongs to. */
+    Optional<Position> endIn(String etag) {
+        Matcher parts = END.matcher(etag);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        int epoch = parts.group(2) == null || isFromSource(etag) ? Position.NO_EPOCH : Integer.parseInt(parts.group(2));
+        return Optional.of(new Position(Long.parseLong(parts.group(1)), epoch));
+    }
+
+    static String quote(String etag) {
+        return '"' + etag + '"';
     }
 }

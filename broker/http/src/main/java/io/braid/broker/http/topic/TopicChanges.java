@@ -8,7 +8,7 @@ import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.DryRun;
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.http.record.RecordSource;
+import io.braid.broker.http.record.PartitionEnds;
 import io.braid.broker.operations.ConfigChanges;
 import io.braid.broker.operations.DeletionEstimates.Sample;
 import io.braid.broker.operations.RequestSender;
@@ -21,6 +21,7 @@ import io.braid.protocol.DeletionCondition;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -116,12 +117,12 @@ record TopicChanges(Cluster cluster) {
         }
         return call.body().thenCompose(body -> {
             TopicImage topic = cluster.topic(call);
-            return checkPreconditions(call, topic).thenCompose(passed -> alter(call, topic, body));
+            return checkPreconditions(call, cluster, topic).thenCompose(passed -> alter(call, topic, body));
         });
     }
 
     /** Checks the preconditions against the topic id and, with one partition, the end offset. Returns that offset if it matters. */
-    static CompletableFuture<OptionalLong> checkPreconditions(Call call, TopicImage topic) {
+    static CompletableFuture<OptionalLong> checkPreconditions(Call call, Cluster cluster, TopicImage topic) {
         Preconditions conditions = call.preconditions();
         String id = topic.id().toString();
         boolean needsEnd = topic.partitionCount() == 1
@@ -129,18 +130,18 @@ record TopicChanges(Cluster cluster) {
                                 conditions.requiredTags().orElse(List.of()).stream(),
                                 conditions.excludedTags().stream())
                         .anyMatch(tag -> !tag.equals(id));
-        CompletableFuture<OptionalLong> checked = needsEnd
-                ? new RecordSource(call.client(), topic)
-                        .offsets(List.of(0), RecordSource.LATEST)
-                        .thenApply(ends -> OptionalLong.of(ends.get(0)))
-                : CompletableFuture.completedFuture(OptionalLong.empty());
+        CompletableFuture<Optional<PartitionEnds.End>> checked = needsEnd
+                ? new PartitionEnds(call.client(), topic, 0, cluster::image)
+                        .current()
+                        .thenApply(Optional::of)
+                : CompletableFuture.completedFuture(Optional.empty());
         return checked.thenApply(end -> {
-            List<String> current = end.isPresent() ? List.of(id, end.getAsLong() + "@" + id) : List.of(id);
+            List<String> current = end.isPresent() ? List.of(id, end.get().tag()) : List.of(id);
             if (!conditions.holdFor(current)) {
                 throw HttpError.preconditionFailed("precondition failed for topic " + topic.name() + ", which matches "
                         + String.join(" and ", current));
             }
-            return end;
+            return end.stream().mapToLong(PartitionEnds.End::offset).findFirst();
         });
     }
 
@@ -187,7 +188,7 @@ record TopicChanges(Cluster cluster) {
         if (!cluster.authorizer().quietly().allowsOnCluster(call.caller(), AclOperation.DELETE)) {
             cluster.authorize(call, AclOperation.DELETE, name);
         }
-        return checkPreconditions(call, topic).thenCompose(end -> deleteAt(call, topic, end));
+        return checkPreconditions(call, cluster, topic).thenCompose(end -> deleteAt(call, topic, end));
     }
 
     /** Lets the leader check the end offset again. Deleting a view or a mirror's copy loses no record. */

@@ -98,8 +98,7 @@ class RecordWritingTest {
                         new RecordWriting.Origin(client, writer, Optional.empty()),
                         TOPIC,
                         TopicTag.of(TOPIC, ClusterImage.EMPTY),
-                        Collections.nCopies(count, LARGE),
-                        OptionalLong.empty())
+                        Collections.nCopies(count, LARGE))
                 .write()
                 .join();
     }

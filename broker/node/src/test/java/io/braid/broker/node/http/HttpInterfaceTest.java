@@ -209,7 +209,7 @@ class HttpInterfaceTest {
 
     private String etag(String topic, long offset) throws Exception {
         return "\"" + offset + "@"
-                + http.get("/v1/topics/" + topic).json().get("id").asText() + "\"";
+                + http.get("/v1/topics/" + topic).json().get("id").asText() + "~0:0\"";
     }
 
     private void delete(String topic) throws Exception {

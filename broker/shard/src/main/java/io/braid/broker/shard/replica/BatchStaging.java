@@ -69,6 +69,7 @@ final class BatchStaging {
     void stage(PartitionAppend append, int row, int leaderEpoch, int partitionEpoch) {
         PartitionTable partitions = store.partitions();
         append.onLogStart(partitions.logStartOffset(row));
+        append.decidedIn(partitionEpoch);
         long offset = partitions.nextOffset(row);
         KeyCheck key = append.keyCheck();
         if (key != null && key.checkOutdated(offset)) {

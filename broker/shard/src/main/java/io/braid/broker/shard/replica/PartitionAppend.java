@@ -38,6 +38,8 @@ public final class PartitionAppend {
     private long ackLsn = -1;
     private int row = -1;
     private long onlyAt = ANYWHERE;
+    private int onlyIn = -1;
+    private int leaderEpoch = -1;
     private long end = -1;
     private long placement;
     private int[] keyHashes;
@@ -96,9 +98,23 @@ public final class PartitionAppend {
         return this;
     }
 
+    /** Restricts {@link #onlyAt} to one leader epoch of the partition, unless the epoch is negative. */
+    public void onlyIn(int epoch) {
+        onlyIn = epoch;
+    }
+
+    void decidedIn(int epoch) {
+        leaderEpoch = epoch;
+    }
+
+    /** Returns the partition's leader epoch in which the batch was checked against the log, or -1. */
+    public int leaderEpoch() {
+        return leaderEpoch;
+    }
+
     /** Returns whether the batch may be appended at the partition's end offset. */
     boolean fits(long offset) {
-        return onlyAt == ANYWHERE || onlyAt == offset;
+        return onlyAt == ANYWHERE || (onlyAt == offset && (onlyIn < 0 || onlyIn == leaderEpoch));
     }
 
     /**
@@ -285,7 +301,9 @@ public final class PartitionAppend {
     /** Rejects a conditional append. The result is final once all entries below the LSN are committed. */
     void endsAt(long offset, long lsn) {
         error = AppendCondition.CONFLICT;
-        message = "the partition ends at " + offset + ", not at " + onlyAt;
+        message = offset == onlyAt
+                ? "the leader epoch is " + leaderEpoch + ", not " + onlyIn
+                : "the partition ends at " + offset + ", not at " + onlyAt;
         end = offset;
         ackLsn = lsn;
         provisional = true;
@@ -303,7 +321,7 @@ public final class PartitionAppend {
                 && durability.minInSyncReplicas() != 0
                 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
                         || (streamStatus == null
-                                ? onlyAt > end
+                                ? onlyAt > end || onlyIn > leaderEpoch
                                 : isExpired()
                                         || streamStatus.outcome() == Outcome.SEQUENCE_GAP
                                         || streamStatus.outcome() == Outcome.EPOCH_NOT_AT_ZERO)
