@@ -23,6 +23,7 @@ for_each_step() {
     $step "chaos-$name" light_chaos --scenario "$name" --minutes 1 --seed "$seed"
   done
   $step chaos-standby light_chaos --scenario standby --minutes 3 --seed "$seed"
+  $step chaos-disks without_c2 unshare --mount bin/braid chaos --scenario disks --rate 150 --seed "$seed"
   $step mirror tests/mirror.sh
   for name in 2.4.1 4.3.1; do $step "mirror-kafka-$name" tests/mirror-sources.sh "$name"; done
   $step erasure without_c2 tests/object-storage.sh erasure

@@ -76,6 +76,7 @@ public final class ChaosCommand extends PerfCommand {
             case RunOptions.STANDBY ->
                 finish(plan, scenario(new StandbyRun(plan)).valid());
             case RunOptions.MOVES -> finish(plan, scenario(new MoveRun(plan)).valid());
+            case RunOptions.DISKS -> finish(plan, scenario(new DiskRun(plan)).valid());
             default -> run(plan);
         };
     }

@@ -23,7 +23,8 @@ final class RunOptions {
     static final String DISASTER = "disaster";
     static final String MOVES = "moves";
     static final String STANDBY = "standby";
-    private static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES, STANDBY);
+    static final String DISKS = "disks";
+    private static final List<String> ALL = List.of(CHAOS, ROLLING, GROW, DISASTER, MOVES, STANDBY, DISKS);
 
     @Option(
             names = "--seed",
@@ -109,8 +110,23 @@ final class RunOptions {
             description = "chaos: random faults; rolling: a rolling restart, during which clients must see no errors;"
                     + " grow: adds a fourth broker and balances shards onto it; disaster: destroys all nodes and"
                     + " restores a backup; moves: moves one partition repeatedly while nodes are killed;"
-                    + " standby: links a second cluster, kills nodes of both, and promotes it.")
+                    + " standby: links a second cluster, kills nodes of both, and promotes it; disks: cuts the power"
+                    + " of all nodes and corrupts the files of one, which requires root.")
     String scenario;
+
+    @Option(
+            names = "--corruptions",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "disks: the number of flipped bits and truncated files.")
+    int corruptions;
+
+    @Option(
+            names = "--power-failures",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "disks: the number of power failures.")
+    int powerFailures;
 
     @Option(
             names = "--plans",
@@ -198,7 +214,7 @@ final class RunOptions {
         client = ClientKind.parse(clientName);
         rejectIf(
                 !ALL.contains(scenario),
-                "unknown scenario '" + scenario + "'; use chaos, rolling, grow, disaster, moves or standby");
+                "unknown scenario '" + scenario + "'; use chaos, rolling, grow, disaster, moves, standby or disks");
         if (plans != null) {
             chosenPlans = Plan.parse(plans);
             rejectIf(nodes != 3 || !Machines.networkCanBeCut(), "--plans requires Linux and exactly 3 nodes");
@@ -217,9 +233,12 @@ final class RunOptions {
         rejectIf(
                 scenario.equals(MOVES) && (nodes < 3 || moves < 1 || client != ClientKind.KAFKA),
                 "--scenario moves requires --client kafka, at least 3 --nodes and a positive number of --moves");
+        rejectIf(
+                scenario.equals(DISKS) && (nodes != 3 || corruptions < 0 || powerFailures < 1),
+                "--scenario disks requires 3 --nodes, at least 0 --corruptions and at least 1 of --power-failures");
         boolean restricted = noStore || !transactions() || kafkaHome.isPresent() || plans != null || bootstrap != null;
         rejectIf(
-                restricted && List.of(DISASTER, MOVES, STANDBY).contains(scenario),
+                restricted && List.of(DISASTER, MOVES, STANDBY, DISKS).contains(scenario),
                 "--scenario " + scenario
                         + " cannot be combined with --no-store, --no-transactions, --plant, --kafka-home,"
                         + " --plans or --bootstrap");

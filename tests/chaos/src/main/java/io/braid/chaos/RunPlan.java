@@ -60,6 +60,12 @@ record RunPlan(RunOptions options, int nodes, Optional<Path> kafkaHome, Path dir
         return braid(BraidMachines.Network.NOTHING, 0);
     }
 
+    /** Returns a cluster with default settings, except for those on the command line. */
+    BraidMachines defaultBraid() throws IOException {
+        NodeSetup setup = new NodeSetup(BraidNodes.command(), directory, nodes, options.heap, options.settings);
+        return new BraidMachines(setup, BraidMachines.Network.NOTHING, gateways(), 0);
+    }
+
     NodeSetup kafkaSetup() {
         Map<String, String> settings = new HashMap<>(GROUP_SETTINGS);
         settings.put("group.consumer.min.session.timeout.ms", "6000");
