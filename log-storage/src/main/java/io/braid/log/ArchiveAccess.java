@@ -2,6 +2,7 @@ package io.braid.log;
 
 import io.braid.log.archive.ArchivableLog;
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.damage.LogDamage;
 import io.braid.log.disk.IoTask;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
@@ -40,6 +41,11 @@ record ArchiveAccess(
     @Override
     public CompactionView view() {
         return log.views().compaction();
+    }
+
+    @Override
+    public LogDamage damage() {
+        return maintenance.damage();
     }
 
     @Override

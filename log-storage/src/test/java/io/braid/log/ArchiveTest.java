@@ -394,6 +394,22 @@ class ArchiveTest {
         records.check(follower);
     }
 
+    @Test
+    void truncatedLocalBlocksAreDownloadedAgain() throws IOException {
+        write(LOCAL, 3);
+        write(TIERED, 40);
+        shard.settle();
+        for (Path file : DurableFiles.list(follower.directory())) {
+            if (file.toString().endsWith(".blocks")) {
+                DurableFiles.truncate(file, 10);
+            }
+        }
+
+        records.check(follower);
+        shard.settle();
+        assertThat(follower.corruptFiles()).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {100, 40_000})
     void aCorruptBatchStopsUploadsUntilItIsDeleted(int bytes) throws IOException {
@@ -403,7 +419,9 @@ class ArchiveTest {
         shard.settle(0);
         corruptFirstValue(shard.leader, ".log", TIERED);
         shard.settle();
-        assertThat(shard.leader.status().failure()).contains("replace this replica");
+        assertThat(shard.leader.status().failure()).contains("the leader's log is corrupt");
+        assertThat(shard.leader.log().damage().isDamaged()).isTrue();
+        assertThat(shard.leader.status().objects()).isZero();
         records.check(follower);
 
         records.deleteOldest(TIERED, 0);

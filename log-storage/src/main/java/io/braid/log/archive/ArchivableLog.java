@@ -1,6 +1,7 @@
 package io.braid.log.archive;
 
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.damage.LogDamage;
 import io.braid.log.disk.IoTask;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.Compactor;
@@ -18,6 +19,9 @@ public interface ArchivableLog {
     List<Segment> segments();
 
     CompactionView view();
+
+    /** Any thread. */
+    LogDamage damage();
 
     long nextLsn();
 

@@ -38,6 +38,7 @@ final class LocalCopies extends ArchiveJob {
     private RetentionPolicy policy;
     private boolean due;
     private long checkedLsn;
+    private long corruptLsn;
     private long notBeforeMs;
 
     // The work of the running task.
@@ -57,6 +58,12 @@ final class LocalCopies extends ArchiveJob {
     /** Requests a check with the last policy. */
     void request() {
         due = true;
+    }
+
+    /** Requests that objects replace the replica's own segments below an LSN, because the last one is corrupt. */
+    void replaceBelow(long lsn) {
+        corruptLsn = lsn;
+        due |= lsn > 0;
     }
 
     @Override
@@ -147,14 +154,13 @@ final class LocalCopies extends ArchiveJob {
         List<CatalogEntry> candidates = archive.catalog().inLogOrder().stream()
                 .filter(entry -> !state.reads(entry) && entry.info().endLsn() <= reachable)
                 .toList();
-        long erasedLsn = own.stream()
+        long requiredLsn = own.stream()
                 .filter(Segment::awaitsErasure)
                 .mapToLong(Segment::endLsn)
-                .max()
-                .orElse(0);
+                .reduce(corruptLsn, Math::max);
         int last = candidates.size() - 1;
         while (last >= 0
-                && candidates.get(last).info().firstLsn() >= erasedLsn
+                && candidates.get(last).info().firstLsn() >= requiredLsn
                 && !shouldReplace(archive, candidates.get(last), partitions, nowMs)) {
             last--;
         }

@@ -75,7 +75,8 @@ public final class LogArchive {
         Repairs repairs = new Repairs(replica, follower, this::leadership);
         this.checks = new Checks(replica, follower, repairs, this::leadership);
         this.moveChecks = new MoveChecks(replica);
-        this.jobs = new ArrayList<>(List.of(replica, follower, copies, checks, repairs, moveChecks));
+        this.jobs = new ArrayList<>(
+                List.of(replica, follower, copies, checks, repairs, moveChecks, new SegmentRepairs(replica, copies)));
         log.requestCheckpoint(recovered.catalog().endLsn());
     }
 

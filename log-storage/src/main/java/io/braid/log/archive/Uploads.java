@@ -136,7 +136,7 @@ final class Uploads extends ArchiveJob {
             // An object without the batch would replace the other replicas' intact copies.
             throw new IOException(
                     "the leader's log is corrupt (" + e.getMessage()
-                            + "); replace this replica, or delete the records that braid log verify reports",
+                            + "); if no other replica repairs it, delete the records that braid log verify reports",
                     e);
         }
     }

@@ -3,7 +3,9 @@ package io.braid.log.recovery;
 import io.braid.log.catalog.ArchiveState;
 import io.braid.log.catalog.CatalogEntry;
 import io.braid.log.catalog.OpenArchive;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
+import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.RemoteObject;
@@ -21,8 +23,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Opens a log's archive during recovery. It needs the store only for missing indexes or a lost checkpoint. Blocks. */
+/** Opens a log's archive during recovery. It needs the store only for missing indexes, lost segments or a lost checkpoint. Blocks. */
 final class ArchiveRecovery {
+    /** A larger download would delay the start of the node's other shards. */
+    private static final long MAX_PROMPT_BYTES = 1L << 30;
+
     private final LogContext context;
     private final LogFiles files;
     private final LossReport report;
@@ -74,6 +79,44 @@ final class ArchiveRecovery {
         return ArchiveState.read(files)
                 .orElseThrow(() -> new IOException(
                         files.archive() + " and its copy are missing or corrupt; replace this replica"));
+    }
+
+    /**
+     * Moves the frontier past lost entries if the store has intact copies of all segments up to them. After a result of true,
+     * recovery must start again.
+     *
+     * @param own the replica's remaining segments
+     */
+    boolean replaceLost(LostEntries gap, List<Segment> own) throws IOException {
+        ArchiveState state = archive.state();
+        long frontier = state.boundaryFrom(gap.toLsn(), own);
+        if (gap.toLsn() <= Math.max(gap.fromLsn(), state.frontierLsn())
+                || frontier > state.catalog().endLsn()) {
+            return false;
+        }
+        List<RemoteObject> objects = state.catalog().inLogOrder().stream()
+                .filter(entry -> !state.reads(entry) && entry.info().endLsn() <= frontier)
+                .map(archive::object)
+                .toList();
+        if (objects.stream().mapToLong(object -> object.stored().sizeBytes()).sum() > MAX_PROMPT_BYTES) {
+            context.objects().remote().postponeOnce(context.shard());
+        }
+        for (RemoteObject object : objects) {
+            object.health().verify();
+            if (object.health().isDamaged()) {
+                return false;
+            }
+        }
+        for (Path checkpoint : files.checkpoints()) {
+            if (LogFiles.checkpointLsn(checkpoint) < frontier) {
+                Files.delete(checkpoint); // A replay cannot start within an object.
+            }
+        }
+        DurableFiles.force(files.directory());
+        state.advancedTo(frontier, own).write(files);
+        report.corruption(
+                gap.fromLsn(), gap.toLsn(), files.directory(), 0, "lost segments replaced with archived objects");
+        return true;
     }
 
     /** Downloads the index files that do not match their objects. */

@@ -35,8 +35,8 @@ final class GapMarker {
         return directory.resolve("gap-" + gap.fromLsn() + "-" + gap.toLsn() + "-" + endLsn);
     }
 
-    /** Reports an earlier gap, unless the log has continued or was truncated below it, and marks the gap that the report now has. */
-    static void reconcile(Path directory, long nextLsn, LossReport report) throws IOException {
+    /** Reports an earlier gap, unless the log has continued, was truncated below it or reads it from the archive, and marks the gap that the report now has. */
+    static void reconcile(Path directory, long frontierLsn, long nextLsn, LossReport report) throws IOException {
         List<Path> outdated = new ArrayList<>();
         for (Path file : DurableFiles.list(directory)) {
             Matcher name = NAME.matcher(file.getFileName().toString());
@@ -45,7 +45,8 @@ final class GapMarker {
                 long fromLsn = Long.parseLong(name.group(1));
                 boolean reported =
                         report.lost().filter(lost -> lost.fromLsn() <= fromLsn).isPresent();
-                if (!reported && fromLsn < nextLsn && nextLsn <= Long.parseLong(name.group(3))) {
+                boolean archived = fromLsn < frontierLsn && Long.parseLong(name.group(2)) <= frontierLsn;
+                if (!reported && !archived && fromLsn < nextLsn && nextLsn <= Long.parseLong(name.group(3))) {
                     report.lost(
                             fromLsn,
                             Long.parseLong(name.group(2)),

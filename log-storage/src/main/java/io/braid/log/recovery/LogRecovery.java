@@ -113,7 +113,10 @@ public final class LogRecovery {
         boolean indexesVerified = false;
         for (int attempt = 1; ; attempt++) {
             try {
-                return new LogRecovery(context, logTag, producerSeed, runs).run();
+                Optional<Recovered> recovered = new LogRecovery(context, logTag, producerSeed, runs).run();
+                if (recovered.isPresent()) {
+                    return recovered.get();
+                }
             } catch (IOException | UncheckedIOException e) {
                 IOException cause = e instanceof IOException checked ? checked : (IOException) e.getCause();
                 if (cause instanceof CorruptIndexException && !indexesVerified) {
@@ -127,20 +130,31 @@ public final class LogRecovery {
         }
     }
 
-    private Recovered run() throws IOException {
+    /** Returns empty if archived objects have replaced lost segments, so that recovery must start again. */
+    private Optional<Recovered> run() throws IOException {
         files.removeLeftovers();
         manifest = new UnfinishedMerges(files, logTag, report).finish();
         new UnfinishedTruncations(files, logTag).finish(this::indexedEndLsn);
         try {
             manifest = archived.open(manifest);
-            return recover();
-        } catch (IOException | RuntimeException e) {
-            archived.archive().closeExcept(OpenArchive.NONE);
-            segments.close();
-            if (tables != null) {
-                tables.close();
+            Recovered recovered = recover();
+            if (recovered.lost().isEmpty()
+                    || !archived.replaceLost(recovered.lost().get(), segments.all())) {
+                return Optional.of(recovered);
             }
+        } catch (IOException | RuntimeException e) {
+            close();
             throw e;
+        }
+        close();
+        return Optional.empty();
+    }
+
+    private void close() throws IOException {
+        archived.archive().closeExcept(OpenArchive.NONE);
+        segments.close();
+        if (tables != null) {
+            tables.close();
         }
     }
 
@@ -191,7 +205,7 @@ public final class LogRecovery {
         DeletedRanges deleted = new DeletedRanges(context);
         dead.forEach(segment -> deleted.add(segment.firstLsn(), segment.endLsn()));
         addLost(findLostSegments(deleted, nextLsn, nextOrdinal));
-        GapMarker.reconcile(files.directory(), nextLsn, report);
+        GapMarker.reconcile(files.directory(), archived.archive().state().frontierLsn(), nextLsn, report);
         if (deleted.isStored()) {
             deleted.save();
         }

@@ -58,13 +58,17 @@ public final class ObjectReader implements RangeReader {
         return !target.hasRemaining();
     }
 
-    /** Fails if a kept block is unreadable although its file has not been replaced. */
+    /** Switches to the store if a kept block is unreadable although its file has not been replaced. */
     private void checkKept(long position) throws IOException {
         KeptBlocks kept = object.kept();
         int block = ObjectFormat.blockOf(position);
         long last = (long) block * ObjectFormat.BLOCK_BYTES + object.stored().blockBytes(block) - 1;
         if (kept.has(block) && !kept.read(ByteBuffer.allocate(1), last) && kept == object.kept()) {
-            throw new IOException("the local copy of object " + object.stored().name() + " is truncated");
+            object.discardCopy();
+            if (!object.needsNewCopy()) {
+                throw new IOException(
+                        "the local copy of object " + object.stored().name() + " is truncated");
+            }
         }
     }
 

@@ -9,8 +9,10 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,6 +47,7 @@ public final class RemoteStorage implements AutoCloseable {
     private final ExecutorService requests;
     private final ExecutorService jobs;
     private final AtomicLong checksReservedUntilMs = new AtomicLong(Long.MIN_VALUE);
+    private final Set<Integer> postponed = ConcurrentHashMap.newKeySet();
     private volatile Pins pins = (any, keys) -> {};
     private volatile long startPinMs;
     private volatile boolean writable;
@@ -114,6 +117,14 @@ public final class RemoteStorage implements AutoCloseable {
 
     public long startPinMs() {
         return startPinMs;
+    }
+
+    /** Throws on the first call for a shard, so that the broker repeats a long recovery in the background. */
+    public void postponeOnce(int shard) throws StoreException {
+        if (postponed.add(shard)) {
+            throw new StoreException(
+                    StoreException.Kind.UNAVAILABLE, "the store must be verified before it replaces lost segments");
+        }
     }
 
     /** Must precede each sweep. Blocks. */

@@ -19,11 +19,14 @@ import io.braid.controller.MoveStep;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
+import io.braid.log.disk.DurableFiles;
 import java.io.File;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +37,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
@@ -321,6 +325,40 @@ class ArchivedClusterTest {
             cluster.awaitInSync(TOPIC, 3);
 
             assertThat(read(cluster.node(leader), TOPIC)).isEqualTo(numbers(0, 3));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void soleReplicaRepairsItsSegmentFromTheStore(boolean truncated, @TempDir Path directory) throws Exception {
+        Path data = directory.resolve("data");
+        String[] settings = TieredTopics.settings(directory.resolve("store"));
+        try (TestNode node = TestNode.start(data, settings);
+                var admin = node.admin();
+                var producer = node.producer()) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
+            write(producer, TOPIC, 0, 3, BYTES);
+            Waits.await("the upload")
+                    .until(() -> inspect(node, log -> log.archive().status())
+                            .filter(status -> status.objects() > 0 && status.pendingBytes() == 0)
+                            .isPresent());
+        }
+        Path segment = TieredTopics.files(data.resolve("shards/0").toFile())
+                .filter(file -> file.getName().endsWith(".log"))
+                .max(Comparator.comparingLong(File::length))
+                .orElseThrow()
+                .toPath();
+        if (truncated) {
+            DurableFiles.truncate(segment, Files.size(segment) - BYTES / 2);
+        } else {
+            DurableFiles.overwrite(segment, Files.size(segment) - BYTES / 2, ByteBuffer.allocate(8));
+        }
+
+        try (TestNode node = TestNode.start(data, settings)) {
+            Waits.await("the repair")
+                    .ignoreExceptionsInstanceOf(KafkaException.class)
+                    .until(() -> read(node, TOPIC).equals(numbers(0, 3)));
+            assertThat(inspect(node, log -> log.damage().describe())).contains("");
         }
     }
 
