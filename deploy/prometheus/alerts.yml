@@ -177,13 +177,22 @@ groups:
           runbook: docs/guides/troubleshoot.md#braiddiskfillsup
 
       - alert: BraidLogDamaged
-        expr: increase(braid_log_damages_total[1h]) > 0
-        for: 0s
+        expr: braid_shards_damaged > 0
+        for: 1m
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} found corruption in log entries that had been fsynced.'
+          summary: '{{ $labels.instance }} has a corrupt log that it has not repaired.'
           runbook: docs/guides/troubleshoot.md#braidlogdamaged
+
+      - alert: BraidCorruptionFound
+        expr: increase(braid_log_damages_total[1h]) > 0
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} found corruption in log entries that had been fsynced.'
+          runbook: docs/guides/troubleshoot.md#braidcorruptionfound
 
       - alert: BraidUnsyncedTailLost
         expr: increase(braid_log_lost_bytes_total[1h]) > 0

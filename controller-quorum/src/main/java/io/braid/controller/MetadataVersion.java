@@ -200,6 +200,9 @@ public final class MetadataVersion {
     /** From this level on, an automatic unclean election needs the consent of all topics in its shard, instead of its pool. */
     public static final short UNCLEAN_TOPICS = 17;
 
+    /** From this level on, replicas repair damaged logs from each other. */
+    public static final short REPAIR = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

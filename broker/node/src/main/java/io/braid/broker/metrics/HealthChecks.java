@@ -293,7 +293,7 @@ public final class HealthChecks {
         void logs() {
             if (increase(Metric.LOG_DAMAGE, HOUR_MS) > 0) {
                 report(
-                        Alert.LOG_DAMAGED,
+                        Alert.CORRUPTION_FOUND,
                         "the broker found corrupt log entries in the last hour, which indicates faulty hardware",
                         "find event=log_damaged in the broker's log, and replace the disk");
             }
@@ -301,7 +301,7 @@ public final class HealthChecks {
                 report(
                         Alert.ELECTED_WITHOUT_LOG,
                         "a shard continued although the log of its last in-sync replica was offline, missing or unverified, so it may lack acknowledged records",
-                        "find the shard with event=unclean_election, recovery_election, shard_log_missing or sole_replica_unverified; copy a missing disk before you mount it again, or restore the log");
+                        "find the shard with event=unclean_election, recovery_election or sole_replica_unverified, and restore missing records from a backup");
             }
             if (increase(Metric.TAIL_LOST, HOUR_MS) > 0) {
                 report(

@@ -216,6 +216,11 @@ public enum Metric {
 
     SHARDS("braid.shards", Kind.LEVEL, "shards", "The number of shards open on this node."),
     SHARDS_LED("braid.shards.led", Kind.LEVEL, "shards", "The number of shards that this broker leads."),
+    REPLICAS_DAMAGED(
+            "braid.shards.damaged",
+            Kind.LEVEL,
+            "shards",
+            "The number of shards whose log on this broker is known to be corrupt, and has not been repaired yet."),
     REPLICAS_REFUSING(
             "braid.shards.refusing",
             Kind.LEVEL,

@@ -145,7 +145,7 @@ class HealthChecksTest {
                 meters.gauge(Metric.DISK_SIZE, () -> 1000, "d");
                 pass(17);
             }
-            case "BraidLogDamaged" -> new LogMetrics(meters).onCorruption(0, 0, 1, Path.of("f"), 0, "crc");
+            case "BraidCorruptionFound" -> new LogMetrics(meters).onCorruption(0, 0, 1, Path.of("f"), 0, "crc");
             case "BraidUnsyncedTailLost" -> new LogMetrics(meters).onUnsyncedTailLost(0, 1, 10, "power");
             case "BraidFsyncSlow" -> new LogMetrics(meters).onFlushed(0, 1, 2 * GB);
             case "BraidDeadBytes" -> {
@@ -165,6 +165,8 @@ class HealthChecksTest {
             case "BraidGroupOversized" -> meters.gauge(Metric.GROUPS_OVERSIZED, () -> 1);
             case "BraidCoordinatorNotLoaded" -> meters.gauge(Metric.COORDINATOR_UNLOADED, () -> 1);
             case "BraidOffsetsDiskLow" -> use(Metric.OFFSETS_DISK, 81, Metric.OFFSETS_DISK_LIMIT);
+            case "BraidLogDamaged" -> reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.damaged(2, 0, "f"))));
+            case "BraidLeaderLacksRecords" -> reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.refusing(2, 0))));
             case "BraidFilesRunOut" -> {
                 Gauge.builder("process.files.open", () -> 81).register(registry);
                 Gauge.builder("process.files.max", () -> 100).register(registry);
@@ -197,9 +199,9 @@ class HealthChecksTest {
 
     @Test
     void eventIsReportedUntilItLeavesTheWindow() {
-        cause("BraidLogDamaged");
+        cause("BraidCorruptionFound");
         pass(59);
-        assertThat(alerts()).containsExactly("BraidLogDamaged");
+        assertThat(alerts()).containsExactly("BraidCorruptionFound");
 
         pass(2);
 

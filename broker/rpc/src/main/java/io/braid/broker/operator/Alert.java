@@ -22,6 +22,7 @@ public enum Alert {
     DISK_LOW("BraidDiskLow", false),
     DISK_FILLS_UP("BraidDiskFillsUp", false),
     LOG_DAMAGED("BraidLogDamaged", true),
+    CORRUPTION_FOUND("BraidCorruptionFound", false),
     UNSYNCED_TAIL_LOST("BraidUnsyncedTailLost", false),
     DISK_SLOW("BraidDiskSlow", false),
     FSYNC_SLOW("BraidFsyncSlow", false),

@@ -183,7 +183,7 @@ public final class ShardRecovery implements Component {
             }
         }
         ClusterImage image = metadata.image();
-        if (outcome.transfer().isPresent() && image.metadataVersion() >= MetadataVersion.FORCED_ELECTIONS) {
+        if (outcome.transfer().isPresent() && image.metadataVersion() >= MetadataVersion.REPAIR) {
             LogComparison.Transfer transfer = outcome.transfer().get();
             return query(
                     transfer.receiverId(), new ReplicaLogRequest(image.clusterId(), shard.id(), transfer.donorId()));

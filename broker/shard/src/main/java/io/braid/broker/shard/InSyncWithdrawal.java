@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * Removes an unreliable replica from the ISR of its shard, which also ends its leadership. A replica withdraws if its
- * log lost entries that it had acknowledged, if its log can no longer be written, or if the disk is full, because it
+ * log lost entries that it had acknowledged, if its log can no longer be written or must be replaced, or if the disk is full, because it
  * would otherwise block every write to the shard. The proposal is repeated until a metadata image shows the replica
  * outside the ISR.
  *
@@ -26,6 +26,7 @@ public final class InSyncWithdrawal {
     private boolean lostEntries;
     private boolean failed;
     private boolean full;
+    private boolean wantsCopy;
     private Optional<ShardAssignment> newest = Optional.empty();
     private boolean inFlight;
     private long notBeforeMs = Long.MIN_VALUE;
@@ -65,6 +66,15 @@ public final class InSyncWithdrawal {
         full = true;
     }
 
+    /** Sets whether the log is damaged and is to be replaced with another replica's. */
+    public void wantCopy(boolean wanted) {
+        wantsCopy = wanted;
+    }
+
+    public boolean wantsCopy() {
+        return wantsCopy;
+    }
+
     /** Records that entries were appended. */
     public void onAppended() {
         full = false;
@@ -85,7 +95,7 @@ public final class InSyncWithdrawal {
 
     /** Returns the command that removes this replica from the ISR, if one is due. */
     public Optional<Command.AlterShard> proposal(long nowMs) {
-        if (inFlight || nowMs < notBeforeMs || newest.isEmpty() || !(lostEntries || failed || full)) {
+        if (inFlight || nowMs < notBeforeMs || newest.isEmpty() || !(lostEntries || failed || full || wantsCopy)) {
             return Optional.empty();
         }
         ShardAssignment shard = newest.get();

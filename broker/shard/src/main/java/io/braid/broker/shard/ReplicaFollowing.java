@@ -53,7 +53,8 @@ final class ReplicaFollowing extends ShardComponent {
             return position.failed(Errors.UNKNOWN_SERVER_ERROR);
         }
         // Fetching later entries cannot fill a hole in the middle of the log.
-        return hasGap() && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
+        boolean copies = hasGap() || (host.wantsCopy() && !replica.electable() && position.follows());
+        return copies && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
     }
 
     /** See {@link ShardReplication#describeLog}. */
@@ -91,9 +92,7 @@ final class ReplicaFollowing extends ShardComponent {
         if (replica.refusesLeader()) {
             return "it has committed records that the leader lacks";
         }
-        return hasGap() || log.lacksCommittedEntries()
-                ? log.lostEntries().map(LostEntries::reason).orElse("")
-                : "";
+        return log.lacksCommittedEntries() ? log.lostEntries().map(LostEntries::reason).orElse("") : log.damage().describe();
     }
 
     void tick() {

@@ -619,6 +619,16 @@ final class ShardHost {
         markDirty();
     }
 
+    /** See {@link ShardReplication#wantCopy}. */
+    void wantCopy(boolean wanted, long nowMs) {
+        withdrawal.wantCopy(wanted);
+        inSync.withdraw(nowMs);
+    }
+
+    boolean wantsCopy() {
+        return withdrawal.wantsCopy();
+    }
+
     /** Withdraws this replica from the ISR because the disk is full. It rejoins once it has caught up. */
     void onFull(long nowMs) {
         withdrawal.onFull();

@@ -1,5 +1,10 @@
 package io.braid.broker.shard;
 
+import io.braid.log.damage.LogDamage;
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.Map;
 import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -99,11 +104,29 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
 
     /** Returns the shards whose replicas keep committed entries that their leaders lack. Any thread. */
     public List<Integer> refusing() {
-        return shards.ids().stream()
-                .map(shards::find)
-                .filter(host -> host != null && host.following().isRefusing())
-                .map(ShardHost::shardId)
-                .toList();
+        return hosts().filter(host -> host.following().isRefusing()).map(ShardHost::shardId).toList();
+    }
+
+    /** Returns the known corruption of each damaged log, sorted by shard id. Any thread. */
+    public Map<Integer, LogDamage> damaged() {
+        Map<Integer, LogDamage> damaged = new TreeMap<>();
+        hosts().filter(host -> host.log().damage().isDamaged())
+                .forEach(host -> damaged.put(host.shardId(), host.log().damage()));
+        return damaged;
+    }
+
+    private Stream<ShardHost> hosts() {
+        return shards.ids().stream().map(shards::find).filter(Objects::nonNull);
+    }
+
+    /** Returns whether the shard's log is open, and has no known damage or loss. Any thread. */
+    public CompletableFuture<Boolean> isIntact(int shardId) {
+        return shards.query(shardId, Delivery.QUEUED, false, host -> !host.awaitsWithdrawal() && host.following().problem().isEmpty());
+    }
+
+    /** Makes a replica leave the ISR and then copy the leader's log, or cancels that. Any thread. */
+    public void wantCopy(int shardId, boolean wanted) {
+        shards.submitControl(shardId, (host, nowMs) -> host.wantCopy(wanted, nowMs));
     }
 
     /** Reports this broker's fetch position for the shard. Any thread; the callback runs once, on the shard thread. */

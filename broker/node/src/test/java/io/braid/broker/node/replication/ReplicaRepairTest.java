@@ -1,0 +1,133 @@
+package io.braid.broker.node.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.braid.broker.node.TestCluster;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Damages the sealed segments of three running nodes, which have one shard with one record per batch. */
+@Timeout(180)
+class ReplicaRepairTest {
+    private static final List<String> VALUES =
+            IntStream.range(0, 30).mapToObj(i -> "record-" + i + "-end").toList();
+
+    @TempDir
+    Path data;
+
+    private TestCluster<TestNode> cluster;
+
+    @BeforeEach
+    void writeAndSeal() throws Exception {
+        cluster = TestCluster.inThisJvm(data, 3, "shards.per.pool", "1");
+        cluster.createTopic("t", 1, Map.of());
+        cluster.awaitInSync("t", 3);
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap(), "linger.ms", 0);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (String value : VALUES) {
+                producer.send(new ProducerRecord<>("t", value)).get();
+            }
+        }
+        List.of(3, 2, 1).forEach(cluster::stop);
+        cluster.startAll();
+        cluster.awaitInSync("t", 3);
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void replicasThatAreDamagedInDifferentPlacesRepairEachOther() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            corrupt(node, node);
+            corrupt(node, node % 3 + 1);
+        }
+
+        for (int round = 0; round < 3; round++) {
+            int leader = cluster.leader("t");
+            awaitAllRecords();
+            assertThat(text(segment(leader))).contains(VALUES);
+            cluster.stop(leader);
+            cluster.start(leader);
+            cluster.awaitInSync("t", 3);
+        }
+    }
+
+    @Test
+    void leaderWithATruncatedSegmentHandsOverAndCopiesTheLog() throws Exception {
+        int leader = cluster.leader("t");
+        Path segment = segment(leader);
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.truncate(text(segment).indexOf(VALUES.get(10)));
+        }
+
+        awaitAllRecords();
+
+        Waits.await("the copy").ignoreExceptions().until(() -> text(segment(leader)).contains(VALUES.get(29)));
+        cluster.awaitInSync("t", 3);
+    }
+
+    @Test
+    void healthNamesTheRecordsUntilAnIntactReplicaReturns() throws Exception {
+        int leader = cluster.leader("t");
+        int intact = leader % 3 + 1;
+        cluster.stop(intact);
+        corrupt(leader, 7);
+        corrupt(intact % 3 + 1, 7);
+        TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
+
+        Waits.await("the error").until(() -> http.get("/v1/topics/t/records/0/7").text().contains("CORRUPT_MESSAGE"));
+        Waits.await("the alert").untilAsserted(() -> assertThat(http.get("/v1/health").text())
+                .contains("BraidLogDamaged", "offsets 7..7"));
+        assertThat(http.get("/v1/topics/t/records/0/8").text()).contains(VALUES.get(8));
+
+        cluster.start(intact);
+        awaitAllRecords();
+    }
+
+    private void awaitAllRecords() {
+        Waits.await("all records").untilAsserted(() -> assertThat(new TestHttpClient(cluster.node(1).adminAddress())
+                        .get("/v1/topics/t/records?from=earliest")
+                        .text())
+                .containsSubsequence(VALUES));
+    }
+
+    private void corrupt(int node, int record) throws IOException {
+        Path segment = segment(node);
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {'R'}), text(segment).indexOf(VALUES.get(record)));
+        }
+    }
+
+    private Path segment(int node) throws IOException {
+        try (Stream<Path> files = Files.walk(cluster.data(node).resolve("shards"))) {
+            return files.filter(file -> file.toString().endsWith(".log")).sorted().findFirst().orElseThrow();
+        }
+    }
+
+    private static String text(Path file) throws IOException {
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+}

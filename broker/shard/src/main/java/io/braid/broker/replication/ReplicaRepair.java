@@ -1,0 +1,187 @@
+package io.braid.broker.replication;
+
+import org.apache.kafka.common.utils.Utils;
+import java.util.function.Function;
+import java.io.UncheckedIOException;
+import io.braid.broker.handler.Scheduler;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.component.Component;
+import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.peer.ReplicaBatchRequest;
+import io.braid.broker.peer.ReplicaBatchResponse;
+import io.braid.broker.peer.ReplicationApis;
+import io.braid.broker.shard.Shards;
+import io.braid.broker.shard.replica.LogComparison;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.log.damage.DamagedBatch;
+import io.braid.log.damage.LogDamage;
+import io.braid.log.table.PartitionKey;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repairs this broker's damaged logs from other replicas. It first replaces single batches, which also works if every replica is
+ * damaged somewhere. If that is not enough and an in-sync replica is intact, the damaged one gives up its leadership and its place
+ * in the ISR, and copies the leader's log. Its files stay until that copy is verified. Thread-safe.
+ */
+public final class ReplicaRepair implements Component {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
+    private static final long INTERVAL_MS = 500;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final int BATCHES_PER_ATTEMPT = 256;
+    private static final long QUIESCE_MS = 500;
+    private static final long NO_BATCH = -1;
+
+    private final int self;
+    private final MetadataSource metadata;
+    private final Shards shards;
+    private final PeerCalls peers;
+    private final Executor disk;
+    private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> replacing = ConcurrentHashMap.newKeySet();
+
+    /** @param disk runs the reads and writes of batches */
+    public ReplicaRepair(int self, MetadataSource metadata, Shards shards, PeerCalls peers, Executor disk) {
+        this.self = self;
+        this.metadata = metadata;
+        this.shards = shards;
+        this.peers = peers;
+        this.disk = disk;
+    }
+
+    @Override
+    public void addTo(PeerHandlers handlers) {
+        handlers.respond(ReplicationApis.REPLICA_BATCH, ReplicaBatchRequest.class, this::serve);
+    }
+
+    @Override
+    public void schedule(Scheduler scheduler) {
+        scheduler.every(INTERVAL_MS, this::poll);
+    }
+
+    private CompletableFuture<ReplicaBatchResponse> serve(ReplicaBatchRequest request) {
+        if (!request.clusterId().equals(metadata.image().clusterId())) {
+            return CompletableFuture.completedFuture(new ReplicaBatchResponse());
+        }
+        if (request.baseOffset() == NO_BATCH) {
+            return shards.replication()
+                    .isIntact(request.shardId())
+                    .thenApply(intact -> new ReplicaBatchResponse(intact, new byte[0]));
+        }
+        PartitionKey key = PartitionKey.of(request.topicId(), request.partition());
+        return shards.inspect(request.shardId(), log -> log.batchAt(key, request.baseOffset()))
+                .thenApplyAsync(
+                        read -> {
+                            try {
+                                ByteBuffer batch = read.orElseThrow().get().orElseThrow();
+                                return new ReplicaBatchResponse(true, Utils.toArray(batch));
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
+                            }
+                        },
+                        disk)
+                .exceptionally(absentOrCorrupt -> new ReplicaBatchResponse());
+    }
+
+    private void poll() {
+        ClusterImage image = metadata.image();
+        Map<Integer, LogDamage> damaged = shards.replication().damaged();
+        replacing.stream().filter(id -> !damaged.containsKey(id)).forEach(id -> replace(id, false));
+        damaged.forEach((id, damage) -> {
+            ShardImage shard = image.shard(id).orElse(null);
+            if (shard != null
+                    && shard.replicas().contains(self)
+                    && image.metadataVersion() >= MetadataVersion.REPAIR
+                    && inFlight.add(id)) {
+                List<Integer> others = shard.replicas().stream()
+                        .filter(broker -> broker != self && LogComparison.isRunning(image, broker))
+                        .toList();
+                var unused = patchAll(id, damage, others)
+                        .thenCompose(patched -> damage.needsCopy() || !patched
+                                ? mayReplace(shard, others)
+                                : CompletableFuture.completedFuture(false))
+                        .thenCompose(wanted -> wanted && shard.leader() == self && !replacing.contains(id)
+                                ? shards.quiesce(List.of(id), QUIESCE_MS).thenApply(quiet -> true)
+                                : CompletableFuture.completedFuture(wanted))
+                        .thenAccept(wanted -> replace(id, wanted))
+                        .whenComplete((done, failure) -> inFlight.remove(id));
+            }
+        });
+    }
+
+    /** Returns false if no replica could provide one of the batches. */
+    private CompletableFuture<Boolean> patchAll(int shardId, LogDamage damage, List<Integer> donors) {
+        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+        for (DamagedBatch batch : damage.batches(BATCHES_PER_ATTEMPT)) {
+            all = all.thenCompose(soFar -> any(donors, donor -> patch(shardId, damage, batch, donor))
+                    .thenApply(patched -> soFar && patched));
+        }
+        return all;
+    }
+
+    private CompletableFuture<Boolean> patch(int shardId, LogDamage damage, DamagedBatch batch, int donor) {
+        PartitionKey key = batch.partition();
+        return ask(donor, shardId, key.topicId(), key.partition(), batch.at().baseOffset())
+                .thenApplyAsync(
+                        response -> {
+                            try {
+                                boolean patched = response.intact() && damage.patch(batch, ByteBuffer.wrap(response.batch()));
+                                if (patched) {
+                                    LOG.info("event=batch_repaired shard={} batch=\"{}\" donor={}", shardId, batch, donor);
+                                }
+                                return patched;
+                            } catch (IOException e) {
+                                LOG.warn("event=batch_not_repaired shard={} batch=\"{}\"", shardId, batch, e);
+                                return false;
+                            }
+                        },
+                        disk);
+    }
+
+    /** A follower stays in an ISR that has already lost a member, because writes may need it. It still serves most batches. */
+    private CompletableFuture<Boolean> mayReplace(ShardImage shard, List<Integer> others) {
+        boolean needed = shard.leader() != self
+                && shard.isr().contains(self)
+                && shard.isr().size() <= 2
+                && !shard.isr().containsAll(shard.settledReplicas());
+        return any(
+                others.stream().filter(broker -> !needed && shard.isr().contains(broker)).toList(),
+                broker -> ask(broker, shard.id(), Uuid.ZERO_UUID, 0, NO_BATCH).thenApply(ReplicaBatchResponse::intact));
+    }
+
+    private void replace(int shardId, boolean wanted) {
+        if (wanted && replacing.add(shardId)) {
+            LOG.warn("event=replica_replacing shard={}", shardId);
+        }
+        if (wanted || replacing.remove(shardId)) {
+            shards.replication().wantCopy(shardId, wanted);
+        }
+    }
+
+    /** Tries one broker after the other, until one succeeds. */
+    private static CompletableFuture<Boolean> any(List<Integer> brokers, Function<Integer, CompletableFuture<Boolean>> attempt) {
+        CompletableFuture<Boolean> result = CompletableFuture.completedFuture(false);
+        for (int broker : brokers) {
+            result = result.thenCompose(done -> done ? CompletableFuture.completedFuture(true) : attempt.apply(broker).exceptionally(unreachable -> false));
+        }
+        return result;
+    }
+
+    private CompletableFuture<ReplicaBatchResponse> ask(int broker, int shardId, Uuid topicId, int partition, long offset) {
+        var request = new ReplicaBatchRequest(metadata.image().clusterId(), shardId, topicId, partition, offset);
+        return peers.send(broker, ReplicationApis.REPLICA_BATCH, request, TIMEOUT).thenApply(ReplicaBatchResponse.class::cast);
+    }
+}
