@@ -1,14 +1,13 @@
 package io.braid.broker;
 
-import io.braid.broker.replication.ReplicaRepair;
-import io.braid.broker.metrics.ReplicaIssues;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.Metric;
-import io.braid.broker.operator.Alert;
+import io.braid.broker.metrics.ReplicaIssues;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.SimilarIssues;
 import io.braid.broker.peer.PeerHandlers;
+import io.braid.broker.replication.ReplicaRepair;
 import io.braid.broker.replication.ShardRecovery;
 import io.braid.broker.shard.ShardReplication;
 import java.util.List;
@@ -27,7 +26,12 @@ final class RecoveryRole implements Component {
         shards = node.shards().replication();
         recovery = new ShardRecovery(
                 node.id(), node.metadata(), shards, node.peers(), node.pools().readers());
-        repair = new ReplicaRepair(node.id(), node.metadata(), node.shards(), node.peers(), node.pools().readers());
+        repair = new ReplicaRepair(
+                node.id(),
+                node.metadata(),
+                node.shards(),
+                node.peers(),
+                node.pools().readers());
         LongAdder unverified = node.metrics().unverifiedLogs();
         node.metrics().bind(Metric.MISSING_LOG_ELECTIONS, () -> recovery.missingLogElections() + unverified.sum());
         node.metrics().bind(Metric.REPLICAS_REFUSING, () -> shards.refusing().size());
@@ -37,20 +41,25 @@ final class RecoveryRole implements Component {
     @Override
     public void addTo(PeerHandlers handlers) {
         recovery.addTo(handlers);
-repair.addTo(handlers);
+        repair.addTo(handlers);
     }
 
     @Override
     public void schedule(Scheduler scheduler) {
         recovery.schedule(scheduler);
-repair.schedule(scheduler);
+        repair.schedule(scheduler);
     }
 
     List<HealthIssue> issues() {
-        List<HealthIssue> refusals = shards.refusing().stream().map(id -> ReplicaIssues.refusing(node.id(), id)).toList();
-        List<HealthIssue> damage = shards.damaged().entrySet().stream()
-                .map(log -> ReplicaIssues.damaged(node.id(), log.getKey(), log.getValue().describe()))
+        List<HealthIssue> refusals = shards.refusing().stream()
+                .map(id -> ReplicaIssues.refusing(node.id(), id))
                 .toList();
-        return Stream.of(recovery.issues(), SimilarIssues.first(refusals), SimilarIssues.first(damage)).flatMap(List::stream).toList();
+        List<HealthIssue> damage = shards.damaged().entrySet().stream()
+                .map(log -> ReplicaIssues.damaged(
+                        node.id(), log.getKey(), log.getValue().describe()))
+                .toList();
+        return Stream.of(recovery.issues(), SimilarIssues.first(refusals), SimilarIssues.first(damage))
+                .flatMap(List::stream)
+                .toList();
     }
 }

@@ -2,7 +2,6 @@ package io.braid.broker.metrics;
 
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.HealthIssue;
-import java.util.List;
 
 /** Describes the problems of a broker's replicas. Pure. */
 public final class ReplicaIssues {
@@ -19,7 +18,8 @@ public final class ReplicaIssues {
     public static HealthIssue refusing(int brokerId, int shardId) {
         return Alert.LEADER_LACKS_RECORDS.issue(
                 "shard " + shardId,
-                "broker " + brokerId + " has committed records that the leader lacks, so it keeps its log and does not follow",
+                "broker " + brokerId
+                        + " has committed records that the leader lacks, so it keeps its log and does not follow",
                 "compare the logs with braid shards replicas " + shardId + ", and choose one with braid shards elect "
                         + shardId + " --unclean --replica BROKER");
     }

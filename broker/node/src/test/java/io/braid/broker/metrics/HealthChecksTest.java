@@ -165,8 +165,10 @@ class HealthChecksTest {
             case "BraidGroupOversized" -> meters.gauge(Metric.GROUPS_OVERSIZED, () -> 1);
             case "BraidCoordinatorNotLoaded" -> meters.gauge(Metric.COORDINATOR_UNLOADED, () -> 1);
             case "BraidOffsetsDiskLow" -> use(Metric.OFFSETS_DISK, 81, Metric.OFFSETS_DISK_LIMIT);
-            case "BraidLogDamaged" -> reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.damaged(2, 0, "f"))));
-            case "BraidLeaderLacksRecords" -> reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.refusing(2, 0))));
+            case "BraidLogDamaged" ->
+                reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.damaged(2, 0, "f"))));
+            case "BraidLeaderLacksRecords" ->
+                reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.refusing(2, 0))));
             case "BraidFilesRunOut" -> {
                 Gauge.builder("process.files.open", () -> 81).register(registry);
                 Gauge.builder("process.files.max", () -> 100).register(registry);

@@ -1,11 +1,8 @@
 package io.braid.broker.replication;
 
-import org.apache.kafka.common.utils.Utils;
-import java.util.function.Function;
-import java.io.UncheckedIOException;
-import io.braid.broker.handler.Scheduler;
-import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.component.Component;
+import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicaBatchRequest;
 import io.braid.broker.peer.ReplicaBatchResponse;
@@ -19,16 +16,18 @@ import io.braid.log.damage.DamagedBatch;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,8 +125,8 @@ public final class ReplicaRepair implements Component {
     private CompletableFuture<Boolean> patchAll(int shardId, LogDamage damage, List<Integer> donors) {
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
         for (DamagedBatch batch : damage.batches(BATCHES_PER_ATTEMPT)) {
-            all = all.thenCompose(soFar -> any(donors, donor -> patch(shardId, damage, batch, donor))
-                    .thenApply(patched -> soFar && patched));
+            all = all.thenCompose(soFar ->
+                    any(donors, donor -> patch(shardId, damage, batch, donor)).thenApply(patched -> soFar && patched));
         }
         return all;
     }
@@ -138,9 +137,14 @@ public final class ReplicaRepair implements Component {
                 .thenApplyAsync(
                         response -> {
                             try {
-                                boolean patched = response.intact() && damage.patch(batch, ByteBuffer.wrap(response.batch()));
+                                boolean patched =
+                                        response.intact() && damage.patch(batch, ByteBuffer.wrap(response.batch()));
                                 if (patched) {
-                                    LOG.info("event=batch_repaired shard={} batch=\"{}\" donor={}", shardId, batch, donor);
+                                    LOG.info(
+                                            "event=batch_repaired shard={} batch=\"{}\" donor={}",
+                                            shardId,
+                                            batch,
+                                            donor);
                                 }
                                 return patched;
                             } catch (IOException e) {
@@ -158,7 +162,9 @@ public final class ReplicaRepair implements Component {
                 && shard.isr().size() <= 2
                 && !shard.isr().containsAll(shard.settledReplicas());
         return any(
-                others.stream().filter(broker -> !needed && shard.isr().contains(broker)).toList(),
+                others.stream()
+                        .filter(broker -> !needed && shard.isr().contains(broker))
+                        .toList(),
                 broker -> ask(broker, shard.id(), Uuid.ZERO_UUID, 0, NO_BATCH).thenApply(ReplicaBatchResponse::intact));
     }
 
@@ -172,16 +178,21 @@ public final class ReplicaRepair implements Component {
     }
 
     /** Tries one broker after the other, until one succeeds. */
-    private static CompletableFuture<Boolean> any(List<Integer> brokers, Function<Integer, CompletableFuture<Boolean>> attempt) {
+    private static CompletableFuture<Boolean> any(
+            List<Integer> brokers, Function<Integer, CompletableFuture<Boolean>> attempt) {
         CompletableFuture<Boolean> result = CompletableFuture.completedFuture(false);
         for (int broker : brokers) {
-            result = result.thenCompose(done -> done ? CompletableFuture.completedFuture(true) : attempt.apply(broker).exceptionally(unreachable -> false));
+            result = result.thenCompose(done -> done
+                    ? CompletableFuture.completedFuture(true)
+                    : attempt.apply(broker).exceptionally(unreachable -> false));
         }
         return result;
     }
 
-    private CompletableFuture<ReplicaBatchResponse> ask(int broker, int shardId, Uuid topicId, int partition, long offset) {
+    private CompletableFuture<ReplicaBatchResponse> ask(
+            int broker, int shardId, Uuid topicId, int partition, long offset) {
         var request = new ReplicaBatchRequest(metadata.image().clusterId(), shardId, topicId, partition, offset);
-        return peers.send(broker, ReplicationApis.REPLICA_BATCH, request, TIMEOUT).thenApply(ReplicaBatchResponse.class::cast);
+        return peers.send(broker, ReplicationApis.REPLICA_BATCH, request, TIMEOUT)
+                .thenApply(ReplicaBatchResponse.class::cast);
     }
 }

@@ -92,7 +92,9 @@ final class ReplicaFollowing extends ShardComponent {
         if (replica.refusesLeader()) {
             return "it has committed records that the leader lacks";
         }
-        return log.lacksCommittedEntries() ? log.lostEntries().map(LostEntries::reason).orElse("") : log.damage().describe();
+        return log.lacksCommittedEntries()
+                ? log.lostEntries().map(LostEntries::reason).orElse("")
+                : log.damage().describe();
     }
 
     void tick() {

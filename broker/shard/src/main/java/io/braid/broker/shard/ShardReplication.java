@@ -1,10 +1,5 @@
 package io.braid.broker.shard;
 
-import io.braid.log.damage.LogDamage;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.TreeMap;
-import java.util.Map;
 import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
@@ -16,14 +11,19 @@ import io.braid.log.SharedLog;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
+import io.braid.log.damage.LogDamage;
 import io.braid.log.entry.EntryRun;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -104,7 +104,9 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
 
     /** Returns the shards whose replicas keep committed entries that their leaders lack. Any thread. */
     public List<Integer> refusing() {
-        return hosts().filter(host -> host.following().isRefusing()).map(ShardHost::shardId).toList();
+        return hosts().filter(host -> host.following().isRefusing())
+                .map(ShardHost::shardId)
+                .toList();
     }
 
     /** Returns the known corruption of each damaged log, sorted by shard id. Any thread. */
@@ -121,7 +123,11 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
 
     /** Returns whether the shard's log is open, and has no known damage or loss. Any thread. */
     public CompletableFuture<Boolean> isIntact(int shardId) {
-        return shards.query(shardId, Delivery.QUEUED, false, host -> !host.awaitsWithdrawal() && host.following().problem().isEmpty());
+        return shards.query(
+                shardId,
+                Delivery.QUEUED,
+                false,
+                host -> !host.awaitsWithdrawal() && host.following().problem().isEmpty());
     }
 
     /** Makes a replica leave the ISR and then copy the leader's log, or cancels that. Any thread. */

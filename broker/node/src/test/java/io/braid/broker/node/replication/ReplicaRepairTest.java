@@ -85,7 +85,8 @@ class ReplicaRepairTest {
 
         awaitAllRecords();
 
-        Waits.await("the copy").ignoreExceptions().until(() -> text(segment(leader)).contains(VALUES.get(29)));
+        Waits.await("the copy").ignoreExceptions().until(() -> text(segment(leader))
+                .contains(VALUES.get(29)));
         cluster.awaitInSync("t", 3);
     }
 
@@ -98,9 +99,11 @@ class ReplicaRepairTest {
         corrupt(intact % 3 + 1, 7);
         TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
 
-        Waits.await("the error").until(() -> http.get("/v1/topics/t/records/0/7").text().contains("CORRUPT_MESSAGE"));
-        Waits.await("the alert").untilAsserted(() -> assertThat(http.get("/v1/health").text())
-                .contains("BraidLogDamaged", "offsets 7..7"));
+        Waits.await("the error")
+                .until(() -> http.get("/v1/topics/t/records/0/7").text().contains("CORRUPT_MESSAGE"));
+        Waits.await("the alert")
+                .untilAsserted(
+                        () -> assertThat(http.get("/v1/health").text()).contains("BraidLogDamaged", "offsets 7..7"));
         assertThat(http.get("/v1/topics/t/records/0/8").text()).contains(VALUES.get(8));
 
         cluster.start(intact);
@@ -108,9 +111,10 @@ class ReplicaRepairTest {
     }
 
     private void awaitAllRecords() {
-        Waits.await("all records").untilAsserted(() -> assertThat(new TestHttpClient(cluster.node(1).adminAddress())
-                        .get("/v1/topics/t/records?from=earliest")
-                        .text())
+        Waits.await("all records").untilAsserted(() -> assertThat(
+                        new TestHttpClient(cluster.node(1).adminAddress())
+                                .get("/v1/topics/t/records?from=earliest")
+                                .text())
                 .containsSubsequence(VALUES));
     }
 
@@ -123,7 +127,10 @@ class ReplicaRepairTest {
 
     private Path segment(int node) throws IOException {
         try (Stream<Path> files = Files.walk(cluster.data(node).resolve("shards"))) {
-            return files.filter(file -> file.toString().endsWith(".log")).sorted().findFirst().orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
