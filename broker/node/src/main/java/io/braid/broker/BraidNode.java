@@ -460,7 +460,7 @@ public final class BraidNode implements AutoCloseable {
                 config.get(NodeKeys.LOG_ROLL_MS),
                 config.get(TopicDefaultKeys.FLUSH),
                 config.get(NodeKeys.LOG_FLUSH_BYTES),
-                config.get(NodeKeys.LOG_FLUSH_INTERVAL_MS),
+                NodeKeys.flushIntervalMs(config.values()),
                 config.get(NodeKeys.LOG_CHECKPOINT_BYTES),
                 config.get(NodeKeys.LOG_MIN_FREE_BYTES) + archive.reservedBytes(),
                 config.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS),

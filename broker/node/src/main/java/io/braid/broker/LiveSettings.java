@@ -42,7 +42,7 @@ final class LiveSettings implements Component {
         long segmentBytes = values.get(NodeKeys.LOG_SEGMENT_BYTES);
         node.logs().reconfigure(logs -> logs.withSegmentBytes(
                         logs.segmentBytesMin(), Math.max(logs.segmentBytesMin(), segmentBytes))
-                .withTimes(values.get(NodeKeys.LOG_FLUSH_INTERVAL_MS), values.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS)));
+                .withTimes(NodeKeys.flushIntervalMs(values), values.get(NodeKeys.PRODUCER_ID_EXPIRATION_MS)));
         cleaner.reconfigure(CleanerConfig.of(values));
         node.pools().resizeReaders(values.get(NodeKeys.IO_THREADS));
         var unused = connections.limit(values);

@@ -74,11 +74,9 @@ final class KafkaKeys {
                             count("log.flush.offset.checkpoint.interval.ms", "60000"),
                             count("log.flush.start.offset.checkpoint.interval.ms", "60000")),
                     ignoredBecause(
-                            "Shards already seal their segments at different times, and log.flush.interval.ms controls"
-                                    + " flushing.",
+                            "Shards already seal their segments at different times.",
                             large("log.roll.jitter.ms", "").atRunTime(),
-                            count("log.roll.jitter.hours", "0"),
-                            large("log.flush.scheduler.interval.ms", "9223372036854775807")),
+                            count("log.roll.jitter.hours", "0")),
                     ignoredBecause(
                             "Requests between nodes have a single timeout. See controller.quorum.request.timeout.ms.",
                             count("request.timeout.ms", "30000"),

@@ -112,6 +112,11 @@ public final class NodeKeys {
                     "5000",
                     "The maximum time that written data waits for a background fsync.")
             .atRunTime();
+    private static final ConfigKey<Long> LOG_FLUSH_SCHEDULER_INTERVAL_MS = key(
+            "log.flush.scheduler.interval.ms",
+            longInteger(0, Long.MAX_VALUE).in("ms"),
+            "9223372036854775807",
+            "An upper limit for log.flush.interval.ms, unless you set that key.");
     public static final ConfigKey<Integer> LOG_SEGMENT_BYTES = key(
                     "log.segment.bytes",
                     atMost(1 << 30, MIB).in("bytes"),
@@ -293,6 +298,7 @@ public final class NodeKeys {
             LOG_DIRS,
             LOG_FLUSH_BYTES,
             LOG_FLUSH_INTERVAL_MS,
+            LOG_FLUSH_SCHEDULER_INTERVAL_MS,
             LOG_SEGMENT_BYTES,
             LOG_SEGMENT_INITIAL_BYTES,
             LOG_ROLL_MS,
@@ -434,4 +440,12 @@ public final class NodeKeys {
             new ConfigTable("node", SECTIONS, ALIASES, KafkaKeys.UNSUPPORTED, PER_LISTENER);
 
     private NodeKeys() {}
+
+    /** Returns the time between background fsyncs. As in Kafka, it falls back to the scheduler's interval. */
+    public static long flushIntervalMs(ConfigValues values) {
+        long intervalMs = values.get(LOG_FLUSH_INTERVAL_MS);
+        return values.isSet(LOG_FLUSH_INTERVAL_MS.name())
+                ? intervalMs
+                : Math.min(intervalMs, Math.max(1, values.get(LOG_FLUSH_SCHEDULER_INTERVAL_MS)));
+    }
 }

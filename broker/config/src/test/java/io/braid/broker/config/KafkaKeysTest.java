@@ -214,6 +214,17 @@ class KafkaKeysTest {
     }
 
     @Test
+    void flushSchedulerIntervalAppliesUnlessTheFlushIntervalIsSet() throws ConfigException {
+        Map<String, String> alone = Map.of("log.flush.scheduler.interval.ms", "200");
+        Map<String, String> both = Map.of("log.flush.scheduler.interval.ms", "200", "log.flush.interval.ms", "900");
+
+        assertThat(NodeKeys.flushIntervalMs(NodeConfig.parse(Map.of()).values()))
+                .isEqualTo(5000);
+        assertThat(NodeKeys.flushIntervalMs(NodeConfig.parse(alone).values())).isEqualTo(200);
+        assertThat(NodeKeys.flushIntervalMs(NodeConfig.parse(both).values())).isEqualTo(900);
+    }
+
+    @Test
     void sizesAndTimesAboveTheMaximumAreCapped() throws ConfigException {
         NodeConfig config = NodeConfig.parse(Map.of(
                 "log.segment.bytes", "2147483647",

@@ -73,9 +73,9 @@ class TopicSyncTest {
 
         assertThat(cluster.syncTopics())
                 .satisfiesExactly(
-                        note -> assertThat(note).startsWith("setting segment.jitter.ms=5: copied, but has no effect"),
                         note -> assertThat(note).contains("min.insync.replicas=2", "replication factor 1"),
                         note -> assertThat(note).startsWith("setting remote.storage.enable=true: not copied"),
+                        note -> assertThat(note).startsWith("setting segment.jitter.ms=5: copied, but has no effect"),
                         note -> assertThat(note).startsWith("setting vendor.placement=x: not copied"));
         assertThat(configs("a.tiered")).containsOnlyKeys("segment.jitter.ms");
     }

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The fsyncs and replicas that an acknowledgment waits for. */
 @Timeout(120)
@@ -65,13 +68,32 @@ class DurabilityDefaultsTest {
     }
 
     @Test
-    void offsetCommitsAndTransactionsWaitForAnFsync() throws Exception {
+    void ruleOptsOutOfTheFsync() throws Exception {
+        try (TestNode node = TestNode.start(data);
+                Admin admin = node.admin();
+                KafkaProducer<byte[], byte[]> producer = node.producer()) {
+            configure(admin, "logs.*", "flush", "replicated");
+
+            assertThat(eachIsFlushed(node, () -> producer.send(record("logs.a")).get()))
+                    .isFalse();
+            assertThat(eachIsFlushed(node, () -> producer.send(record("orders")).get()))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void httpWritesOffsetCommitsAndTransactionsWaitForAnFsync() throws Exception {
         try (TestNode node = TestNode.start(data);
                 Admin admin = node.admin();
                 KafkaProducer<byte[], byte[]> producer = node.producer("transactional.id", "id")) {
             admin.createTopics(List.of(new NewTopic("t", 1, (short) 1).configs(Map.of("flush", "replicated"))))
                     .all()
                     .get();
+            TestHttpClient http = new TestHttpClient(node.adminAddress());
+            admin.createTopics(List.of(new NewTopic("web", 1, (short) 1))).all().get();
+            assertThat(eachIsFlushed(node, () -> http.post("/v1/topics/web/records", "{'value': 1}")))
+                    .isTrue();
+
             var offsets = Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(0));
             assertThat(eachIsFlushed(node, () -> admin.alterConsumerGroupOffsets("g", offsets)
                             .all()
@@ -106,8 +128,9 @@ class DurabilityDefaultsTest {
     }
 
     /** The coordinator has one replica, so only the markers can give the commit the three that the topic requires. */
-    @Test
-    void commitWaitsForAsManyReplicasAsItsRecords() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"t", "t*"})
+    void commitWaitsForAsManyReplicasAsItsRecords(String topicOrRule) throws Exception {
         try (TestCluster<TestNode> cluster = TestCluster.inThisJvm(
                 data,
                 3,
@@ -117,7 +140,8 @@ class DurabilityDefaultsTest {
                 "1",
                 "transaction.state.log.replication.factor",
                 "1")) {
-            cluster.createTopic("t", 1, Map.of("min.insync.replicas", "3"));
+            cluster.createTopic("t", 1, Map.of());
+            configure(cluster.admin(), topicOrRule, "min.insync.replicas", "3");
             cluster.awaitInSync("t", 3);
             try (KafkaProducer<byte[], byte[]> producer =
                     cluster.node(1).producer("bootstrap.servers", cluster.bootstrap(), "transactional.id", "id")) {
@@ -143,6 +167,13 @@ class DurabilityDefaultsTest {
                 commit.get();
             }
         }
+    }
+
+    private static void configure(Admin admin, String topicOrRule, String key, String value) throws Exception {
+        AlterConfigOp set = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topicOrRule), List.of(set)))
+                .all()
+                .get();
     }
 
     private static String minInSync(Admin admin, String topic) throws Exception {
