@@ -103,7 +103,7 @@ class DurabilityDefaultsTest {
             producer.initTransactions();
             assertThat(eachIsFlushed(node, () -> {
                         producer.beginTransaction();
-                        producer.send(record("t"));
+                        producer.send(record("t")).get();
                         producer.commitTransaction();
                     }))
                     .isTrue();
