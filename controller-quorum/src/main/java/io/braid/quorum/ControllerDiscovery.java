@@ -1,7 +1,7 @@
 package io.braid.quorum;
 
 import io.braid.image.ControllerImage;
-import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.CopiedProperties;
 import io.braid.protocol.network.ReservedPort;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo.VoterInfo;
@@ -213,12 +213,13 @@ public final class ControllerDiscovery {
         if (!Files.exists(file)) {
             return List.of();
         }
-        Properties stored = CheckedProperties.read(file)
+        Properties stored = CopiedProperties.read(file)
                 .filter(properties -> "1".equals(properties.getProperty("version")))
                 .orElseThrow(
                         () -> new IOException(
                                 file + " is corrupt or was written by a newer release; delete it, and"
                                         + " list the controllers in controller.quorum.voters with the ports from braid quorum status"));
+        CopiedProperties.repair(file, stored);
         return Stream.of(stored.getProperty("controllers").split(",", -1))
                 .map(controller -> controller.split("/", -1))
                 .map(part -> QuorumController.named(
@@ -231,6 +232,6 @@ public final class ControllerDiscovery {
                 .map(one -> one.nodeId() + "/" + one.host() + "/" + one.controllerPort() + "/" + one.raftPort())
                 .collect(Collectors.joining(","));
         Files.createDirectories(raft.directory());
-        CheckedProperties.write(raft.directory().resolve(FILE_NAME), Map.of("version", "1", "controllers", list));
+        CopiedProperties.write(raft.directory().resolve(FILE_NAME), Map.of("version", "1", "controllers", list));
     }
 }

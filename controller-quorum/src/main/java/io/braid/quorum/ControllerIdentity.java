@@ -1,11 +1,10 @@
 package io.braid.quorum;
 
+import io.braid.log.disk.CopiedProperties;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Properties;
 
@@ -26,27 +25,35 @@ final class ControllerIdentity {
      */
     static OptionalInt read(Path directory, int nodeId) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        } catch (NoSuchFileException e) {
+        if (!Files.exists(file)) {
             return OptionalInt.empty();
         }
+        Properties properties =
+                CopiedProperties.read(file).orElseThrow(() -> new IOException(file + " is corrupt; restore it"));
         if (!VERSION.equals(properties.getProperty("version"))
                 || !Integer.toString(nodeId).equals(properties.getProperty("node.id"))) {
             throw new IOException(file + " does not belong to node " + nodeId + ", or was written by a newer release");
         }
         try {
-            return OptionalInt.of(Integer.parseInt(properties.getProperty("generation")));
+            int generation = Integer.parseInt(properties.getProperty("generation"));
+            CopiedProperties.repair(file, properties);
+            return OptionalInt.of(generation);
         } catch (NumberFormatException e) {
             throw new IOException(file + " has no generation", e);
         }
     }
 
-    /** Writes a new file, fsyncs it, and renames it over the old one. */
+    /** Replaces the file atomically and durably. */
     static void write(Path directory, int nodeId, int generation) throws IOException {
         Files.createDirectories(directory);
-        String text = "version=" + VERSION + "\nnode.id=" + nodeId + "\ngeneration=" + generation + "\n";
-        MetadataFiles.replace(directory.resolve(FILE_NAME), text.getBytes(StandardCharsets.UTF_8));
+        CopiedProperties.write(
+                directory.resolve(FILE_NAME),
+                Map.of(
+                        "version",
+                        VERSION,
+                        "node.id",
+                        Integer.toString(nodeId),
+                        "generation",
+                        Integer.toString(generation)));
     }
 }

@@ -69,7 +69,11 @@ final class MetadataFiles {
             throw new IOException(vote + " is missing: restore it");
         }
         Path voters = current.resolve("raft-meta.conf");
-        if (Files.exists(voters) && !isIntact(voters, config) && note.isPresent()) {
+        long committed = readEnd(config.directory()).map(TermIndex::getIndex).orElse(Long.MAX_VALUE);
+        if (Files.exists(voters)
+                && note.isPresent()
+                && (!isIntact(voters, config)
+                        || note.get().contradicts(LogEntryProto.parseFrom(Files.readAllBytes(voters)), committed))) {
             restore(voters, note.get().voters().toByteArray());
         }
         if (Files.exists(voters) && !isIntact(voters, config)) {
@@ -98,7 +102,7 @@ final class MetadataFiles {
     }
 
     /** Writes a new file, fsyncs it, and renames it over the old one. */
-    static void replace(Path file, byte[] content) throws IOException {
+    private static void replace(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = DurableFiles.create(temporary)) {
             DurableFiles.write(channel, ByteBuffer.wrap(content), 0);
@@ -178,7 +182,7 @@ final class MetadataFiles {
             throw new IOException("the metadata log " + logFiles(config) + " ends with entry " + last.getIndex()
                     + ", before its snapshot of entry " + snapshotIndex + ": entries are missing; restore it");
         }
-        Optional<TermIndex> end = readEnd(config);
+        Optional<TermIndex> end = readEnd(config.directory());
         if (end.isPresent()
                 && end.get().getIndex() > snapshotIndex
                 && !end.get().equals(log.getTermIndex(end.get().getIndex()))) {
@@ -203,8 +207,8 @@ final class MetadataFiles {
     }
 
     /** Reads {@link #END_FILE}, which only helps to detect corruption. Returns empty if missing or unusable. */
-    private static Optional<TermIndex> readEnd(QuorumConfig config) throws IOException {
-        Path file = config.directory().resolve(END_FILE);
+    static Optional<TermIndex> readEnd(Path directory) throws IOException {
+        Path file = directory.resolve(END_FILE);
         Optional<Properties> read = Files.exists(file) ? CheckedProperties.read(file) : Optional.empty();
         if (read.isEmpty() || !VERSION.equals(read.get().getProperty("version"))) {
             return Optional.empty();

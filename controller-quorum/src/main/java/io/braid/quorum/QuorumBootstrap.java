@@ -145,7 +145,7 @@ public final class QuorumBootstrap {
         }
         List<Optional<QuorumStatusResponse>> responses = new ArrayList<>();
         for (CompletableFuture<ApiMessage> each : requested) {
-            responses.add(awaitResponse(each, QuorumStatusResponse.class));
+            responses.add(awaitResponse(each, QuorumStatusResponse.class, REQUEST_TIMEOUT));
         }
         return responses;
     }
@@ -156,7 +156,8 @@ public final class QuorumBootstrap {
         for (ControllerChannel peer : peers) {
             Optional<AlterQuorumResponse> response = awaitResponse(
                     peer.send(AlterQuorumRequest.claim(nodeId, me.generation()), REQUEST_TIMEOUT),
-                    AlterQuorumResponse.class);
+                    AlterQuorumResponse.class,
+                    REQUEST_TIMEOUT);
             if (response.isPresent() && response.get().error() == Errors.NONE) {
                 return Optional.empty();
             }
@@ -167,10 +168,10 @@ public final class QuorumBootstrap {
         return Optional.of(problem);
     }
 
-    private static <T extends ApiMessage> Optional<T> awaitResponse(
-            CompletableFuture<ApiMessage> requested, Class<T> type) throws InterruptedException {
+    static <T extends ApiMessage> Optional<T> awaitResponse(
+            CompletableFuture<ApiMessage> requested, Class<T> type, Duration timeout) throws InterruptedException {
         try {
-            ApiMessage response = requested.get(REQUEST_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS);
+            ApiMessage response = requested.get(timeout.toMillis() * 2, TimeUnit.MILLISECONDS);
             return type.isInstance(response) ? Optional.of(type.cast(response)) : Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a controller did not respond", e);

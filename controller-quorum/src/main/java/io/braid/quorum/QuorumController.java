@@ -76,8 +76,8 @@ public final class QuorumController implements AutoCloseable {
     }
 
     /**
-     * Binds the listener, queries the peers if the directory is empty, and starts the Raft member. Does not wait for a
-     * leader.
+     * Binds the listener, queries the peers if the directory is empty or corrupt, and starts the Raft member. Only the
+     * queries wait for a leader.
      *
      * @param group event loops for the listener and the queries, which the caller owns; separate from those of the
      *     broker listeners
@@ -120,6 +120,7 @@ public final class QuorumController implements AutoCloseable {
                 }
             }
             if (!controllers.isEmpty()) {
+                new LogReplacement(runtime, nodeId, directory, peers).runIfNeeded(members, settings.bootstrapTimeout());
                 QuorumBootstrap.Start start = new QuorumBootstrap(runtime, nodeId, controllers, directory, peers)
                         .await(settings.bootstrapTimeout());
                 raft = new QuorumConfig(
@@ -150,6 +151,14 @@ public final class QuorumController implements AutoCloseable {
         } finally {
             peers.forEach(ControllerChannel::close);
         }
+    }
+
+    /**
+     * Deletes a replaced corrupt log once this controller has caught up. Call it after the node has verified that the other
+     * controllers belong to its cluster.
+     */
+    public void discardCorruptLog() {
+        LogReplacement.discardOnceCaughtUp(node, node.directory());
     }
 
     /** Returns an in-process channel to this controller. */

@@ -14,6 +14,7 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +82,10 @@ public final class QuorumNode implements AutoCloseable {
             NodeRuntime runtime, QuorumConfig config, RaftMember.Factory raft, TopicStore topics, FatalListener fatal)
             throws IOException {
         return new QuorumNode(runtime, config, raft, topics, fatal);
+    }
+
+    Path directory() {
+        return config.directory();
     }
 
     NodeRuntime runtime() {

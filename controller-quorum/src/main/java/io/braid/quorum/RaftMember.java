@@ -4,6 +4,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.Proposal;
 import io.braid.quorum.message.QuorumInfo;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,17 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe. Only starting and closing block.
  */
 public interface RaftMember extends AutoCloseable {
-    Factory RATIS = RatisMember::start;
+    Factory RATIS = new Factory() {
+        @Override
+        public RaftMember start(QuorumConfig config, MetadataReplica replica, MetadataSpace space) throws IOException {
+            return RatisMember.start(config, replica, space);
+        }
+
+        @Override
+        public Optional<String> findCorruption(Path directory) throws IOException {
+            return LogCheck.findCorruption(directory);
+        }
+    };
 
     /** Starts the members of one implementation. */
     interface Factory {
@@ -26,6 +37,11 @@ public interface RaftMember extends AutoCloseable {
          * @throws IOException if the directory or the port is unusable, or the directory's contents are corrupt
          */
         RaftMember start(QuorumConfig config, MetadataReplica replica, MetadataSpace space) throws IOException;
+
+        /** Returns a one-line description if the files in a formatted directory may lack entries that the member acknowledged. */
+        default Optional<String> findCorruption(Path directory) throws IOException {
+            return Optional.empty();
+        }
     }
 
     /**

@@ -6,9 +6,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
@@ -32,6 +35,23 @@ record RaftStateBackup(long term, String votedFor, LogEntryProto voters) {
     /** Returns whether a stored term and vote are corrupt: a term never decreases, and a vote never changes within its term. */
     boolean contradicts(long storedTerm, String storedVote) {
         return storedTerm < term || (storedTerm == term && !votedFor.isEmpty() && !votedFor.equals(storedVote));
+    }
+
+    /**
+     * Returns whether to replace the stored voters. A committed entry never changes, and an index that is too high would
+     * hide later changes of the voters.
+     */
+    boolean contradicts(LogEntryProto stored, long committedIndex) {
+        return peers(stored).equals(peers(voters))
+                ? stored.getIndex() > Math.max(voters.getIndex(), committedIndex)
+                        && voters.getConfigurationEntry().getOldPeersCount() == 0
+                : stored.getIndex() == voters.getIndex();
+    }
+
+    private static Set<List<Object>> peers(LogEntryProto entry) {
+        return entry.getConfigurationEntry().getPeersList().stream()
+                .map(peer -> List.<Object>of(peer.getId(), peer.getAddress()))
+                .collect(Collectors.toSet());
     }
 
     /** Writes the file atomically and fsyncs it. */

@@ -7,7 +7,7 @@ import io.braid.log.copy.Installs;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.copy.SnapshotSwitch;
-import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.CopiedProperties;
 import io.braid.log.disk.DiskDriver;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
@@ -169,9 +169,12 @@ public final class LogDirectory implements AutoCloseable {
      */
     public static boolean isFromEarlyRelease(Path dir) {
         try {
-            return CheckedProperties.read(dir.resolve(DirectoryState.PROPERTIES_FILE))
-                    .filter(properties -> properties.containsKey("directory.id") && !properties.containsKey(REVISION))
-                    .isPresent();
+            Path file = dir.resolve(DirectoryState.PROPERTIES_FILE);
+            return Files.exists(file)
+                    && CopiedProperties.read(file)
+                            .filter(properties ->
+                                    properties.containsKey("directory.id") && !properties.containsKey(REVISION))
+                            .isPresent();
         } catch (IOException e) {
             return false;
         }
@@ -198,11 +201,11 @@ public final class LogDirectory implements AutoCloseable {
         if (!Files.exists(file)) {
             DurableFiles.createDirectories(dir);
             Uuid id = runtime.randomUuid();
-            CheckedProperties.write(
+            CopiedProperties.write(
                     file, Map.of("version", String.valueOf(VERSION), REVISION, "1", "directory.id", id.toString()));
             return id;
         }
-        Optional<Properties> read = CheckedProperties.read(file);
+        Optional<Properties> read = CopiedProperties.read(file);
         String version =
                 read.map(properties -> properties.getProperty("version")).orElse(null);
         String id =
@@ -216,7 +219,9 @@ public final class LogDirectory implements AutoCloseable {
                     + ", but this node supports only version " + VERSION);
         }
         try {
-            return Uuid.fromString(id);
+            Uuid parsed = Uuid.fromString(id);
+            CopiedProperties.repair(file, read.orElseThrow());
+            return parsed;
         } catch (IllegalArgumentException e) {
             throw new LogDirectoryException(file + " is corrupt: invalid directory id \"" + id + "\"", e);
         }

@@ -6,6 +6,7 @@ import io.braid.log.config.LogConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,32 @@ class LogDirectoryTest {
         open().close();
 
         assertThat(LogDirectory.isFromEarlyRelease(path)).isTrue();
+    }
+
+    @Test
+    void idSurvivesCorruptionOfEitherFileButNotADeletion() throws Exception {
+        Path file = path.resolve("directory.properties");
+        Path copy = path.resolve("directory.properties.copy");
+        open().close();
+        byte[] intact = Files.readAllBytes(file);
+        Files.delete(copy); // as in release 0.5.0
+        open().close();
+        byte[] flipped = intact.clone();
+        flipped[20] ^= 1;
+
+        for (Path target : List.of(file, copy)) {
+            for (byte[] corrupt : List.of(flipped, new byte[0], Arrays.copyOf(intact, 36))) {
+                Files.write(target, corrupt);
+                assertThat(LogDirectory.isFromEarlyRelease(path)).isFalse();
+                open().close();
+                assertThat(file).hasBinaryContent(intact);
+                assertThat(copy).hasBinaryContent(intact);
+            }
+        }
+
+        Files.delete(file);
+        open().close();
+        assertThat(Files.readAllBytes(file)).isNotEqualTo(intact).isEqualTo(Files.readAllBytes(copy));
     }
 
     private LogDirectory open() throws LogDirectoryException {

@@ -328,6 +328,9 @@ public final class BraidNode implements AutoCloseable {
         if (broker != null) {
             serveBroker(metas, evidence, metrics);
         }
+        if (controller != null) {
+            controller.discardCorruptLog();
+        }
         monitorDisks(List.copyOf(directories.keySet()), metadata, metrics);
         serving = true;
     }

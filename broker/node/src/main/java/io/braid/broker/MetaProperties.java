@@ -1,6 +1,6 @@
 package io.braid.broker;
 
-import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.CopiedProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +10,8 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * A data directory's {@code meta.properties}, which identifies its node and cluster. The file is replaced atomically:
- * write a new file, fsync, rename.
+ * A data directory's {@code meta.properties}, which identifies its node and cluster. Each registration rewrites the
+ * file and its copy.
  *
  * <p>Owned by the thread that starts and stops the node.
  */
@@ -41,7 +41,7 @@ final class MetaProperties {
         Path file = directory.resolve(FILE_NAME);
         Properties properties = new Properties();
         if (Files.exists(file)) {
-            properties = CheckedProperties.read(file)
+            properties = CopiedProperties.read(file)
                     .orElseThrow(() -> new NodeStartException(file
                             + " is corrupt; restore it, or delete it if you are sure that the directory belongs to node.id="
                             + nodeId));
@@ -80,6 +80,6 @@ final class MetaProperties {
         properties.setProperty(BROKER_EPOCH, Long.toString(brokerEpoch));
         Map<String, String> values = new TreeMap<>();
         properties.forEach((key, value) -> values.put(key.toString(), value.toString()));
-        CheckedProperties.write(file, values);
+        CopiedProperties.write(file, values);
     }
 }

@@ -35,8 +35,8 @@ final class MetadataStorage {
         } catch (IOException e) {
             throw new NodeStartException(StartFailure.unusable(QuorumKeys.METADATA_LOG_DIR, directory, e), e);
         }
-        String remedy = "; if this error returns after a restart, empty " + directory
-                + " and run braid quorum replace, or restore a single controller from a backup";
+        String remedy = "; restart the node, which then copies the metadata from the other controllers, or restore "
+                + directory + " from a backup if there are fewer than three";
         return new BrokerSession.Storage(
                 new TopicStore(runtime, directory, settings(config), e -> fatal.onFatal(e.getMessage() + remedy, e)),
                 Optional.empty());

@@ -2,9 +2,10 @@ package io.braid.broker;
 
 import io.braid.broker.component.Component;
 import io.braid.image.ClusterImage;
-import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.CopiedProperties;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +54,12 @@ final class SeenMetadata implements Component {
 
     private static long read(Path file, String clusterId) {
         try {
-            Map<String, String> values = CheckedProperties.readOrEmpty(file);
-            return clusterId.equals(values.get(CLUSTER_ID)) ? Long.parseLong(values.get(INDEX)) : -1;
+            return !Files.exists(file)
+                    ? -1
+                    : CopiedProperties.read(file)
+                            .filter(values -> clusterId.equals(values.getProperty(CLUSTER_ID)))
+                            .map(values -> Long.parseLong(values.getProperty(INDEX)))
+                            .orElse(-1L);
         } catch (IOException | NumberFormatException e) {
             LOG.warn("event=seen_metadata_not_read file={} reason=\"{}\"", file, e.toString());
             return -1;
@@ -77,7 +82,7 @@ final class SeenMetadata implements Component {
     private void write(String clusterId, long version) {
         for (Path file : files) {
             try {
-                CheckedProperties.write(
+                CopiedProperties.write(
                         file, Map.of("version", "1", CLUSTER_ID, clusterId, INDEX, Long.toString(version)));
             } catch (IOException e) {
                 LOG.debug("event=seen_metadata_not_saved file={}", file, e); // The logs report a full or failed disk.

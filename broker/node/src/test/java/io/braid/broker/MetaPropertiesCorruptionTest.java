@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,7 +15,7 @@ class MetaPropertiesCorruptionTest {
     Path directory;
 
     @Test
-    void everyFlippedBitIsRejectedOrHarmless() throws Exception {
+    void identitySurvivesEveryFlipAndTruncation() throws Exception {
         MetaProperties.open(directory, 7).save("some-cluster", 42);
         Path file = directory.resolve(MetaProperties.FILE_NAME);
         byte[] whole = Files.readAllBytes(file);
@@ -22,14 +23,18 @@ class MetaPropertiesCorruptionTest {
             byte[] flipped = whole.clone();
             flipped[bit / 8] ^= (byte) (1 << bit % 8);
             Files.write(file, flipped);
-            try {
-                MetaProperties read = MetaProperties.open(directory, 7);
-                assertThat(read.clusterId()).contains("some-cluster");
-                assertThat(read.brokerEpoch()).isEqualTo(42);
-            } catch (NodeStartException e) {
-                assertThat(e.getMessage()).contains(file.toString()).hasLineCount(1);
-            }
+            assertIdentity();
         }
+        for (int size = 0; size < whole.length; size++) {
+            Files.write(file, Arrays.copyOf(whole, size));
+            assertIdentity();
+        }
+    }
+
+    private void assertIdentity() throws Exception {
+        MetaProperties read = MetaProperties.open(directory, 7);
+        assertThat(read.clusterId()).contains("some-cluster");
+        assertThat(read.brokerEpoch()).isEqualTo(42);
     }
 
     @Test

@@ -27,7 +27,10 @@ public final class CheckedProperties {
 
     /** Returns the properties in a file, or empty if the file is corrupt. */
     public static Optional<Properties> read(Path file) throws IOException {
-        String text = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+        return parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+    }
+
+    static Optional<Properties> parse(String text) throws IOException {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(text));
@@ -52,7 +55,11 @@ public final class CheckedProperties {
     public static void write(Path file, Map<String, String> values) throws IOException {
         Properties properties = new Properties();
         properties.putAll(values);
-        DurableFiles.writeAtomically(file, Checksums.withCrcLine(lines(properties)));
+        DurableFiles.writeAtomically(file, format(properties));
+    }
+
+    static String format(Properties properties) {
+        return Checksums.withCrcLine(lines(properties));
     }
 
     /** Detects a checksum line with up to two corrupt bytes, which would otherwise look like a file of an older version. */

@@ -2,12 +2,14 @@ package io.braid.broker.shard;
 
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
-import io.braid.log.disk.CheckedProperties;
+import io.braid.log.disk.CopiedProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,13 +46,14 @@ final class HeldShards {
 
     private static Set<Integer> read(Path file) {
         try {
-            return !Files.exists(file)
-                    ? Set.of()
-                    : CheckedProperties.read(file).filter(read -> VERSION.equals(read.getProperty("version"))).stream()
-                            .flatMap(read ->
-                                    ID.matcher(read.getProperty("shards", "")).results())
-                            .map(id -> Integer.valueOf(id.group()))
-                            .collect(Collectors.toSet());
+            Optional<Properties> stored = Files.exists(file)
+                    ? CopiedProperties.read(file).filter(read -> VERSION.equals(read.getProperty("version")))
+                    : Optional.empty();
+            stored.ifPresent(read -> CopiedProperties.repair(file, read));
+            return stored.stream()
+                    .flatMap(read -> ID.matcher(read.getProperty("shards", "")).results())
+                    .map(id -> Integer.valueOf(id.group()))
+                    .collect(Collectors.toSet());
         } catch (IOException | NumberFormatException e) {
             LOG.warn("event=held_shards_not_read file={} reason=\"{}\"", file, e.toString());
             return Set.of();
@@ -93,7 +96,7 @@ final class HeldShards {
     private void write(Path directory, Set<Integer> shards) {
         String ids = shards.stream().map(String::valueOf).collect(Collectors.joining(","));
         try {
-            CheckedProperties.write(directory.resolve(FILE), Map.of("version", VERSION, "shards", ids));
+            CopiedProperties.write(directory.resolve(FILE), Map.of("version", VERSION, "shards", ids));
             stored.put(directory, shards);
         } catch (IOException e) {
             outdated = true;

@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.log.disk.Checksums;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -41,6 +42,10 @@ final class ShardDirectoryMap {
         if (!VERSION.equals(lines.getProperty("version")) || !"end".equals(lines.getProperty("end"))) {
             throw new IllegalArgumentException("version " + lines.getProperty("version"));
         }
+        int crc = text.indexOf("crc=", text.lastIndexOf("end=end")); // absent up to release 0.5.0
+        if (crc >= 0 && !text.equals(Checksums.withCrcLine(text.substring(0, crc)))) {
+            throw new IllegalArgumentException("CRC mismatch");
+        }
         ShardDirectoryMap parsed = new ShardDirectoryMap();
         parsed.revision = Long.parseLong(lines.getProperty("revision", ""));
         for (String key : lines.stringPropertyNames()) {
@@ -65,7 +70,7 @@ final class ShardDirectoryMap {
                 .append('\n'));
         homes.forEach((shard, id) ->
                 text.append("shard.").append(shard).append('=').append(id).append('\n'));
-        return text.append("end=end\n").toString();
+        return Checksums.withCrcLine(text.append("end=end\n").toString());
     }
 
     /** Returns the revision, which increases with each serialization. */

@@ -144,6 +144,9 @@ class CorruptNodeTest {
             try (TestNode node = TestNode.start(path)) {
                 assertServes(node, file);
             } catch (NodeStartException rejected) {
+                assertThat(file.startsWith("metadata"))
+                        .as("only a single controller's log prevents a start: %s", rejected)
+                        .isTrue();
                 assertThat(rejected.getMessage()).hasLineCount(1);
                 // If the end of a log is missing, the error names the remaining files.
                 boolean logDeleted = file.getFileName().toString().startsWith("log_inprogress_")

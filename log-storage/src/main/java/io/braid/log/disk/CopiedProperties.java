@@ -1,0 +1,67 @@
+package io.braid.log.disk;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and writes {@link CheckedProperties} that cannot be rebuilt, with a copy in {@code NAME.copy}. The copy applies only
+ * while the file is corrupt, so an operator can still delete or restore the file alone. Every file has a {@code version}.
+ * Stateless; methods block.
+ */
+public final class CopiedProperties {
+    private static final Logger LOG = LoggerFactory.getLogger(CopiedProperties.class);
+
+    private CopiedProperties() {}
+
+    /** Returns the properties in an existing file or its copy, or empty if both are unusable. Changes no file. */
+    public static Optional<Properties> read(Path file) throws IOException {
+        String text = text(file);
+        String copyText = text(copyOf(file));
+        Optional<Properties> copy = CheckedProperties.parse(copyText)
+                .filter(properties -> CheckedProperties.format(properties).equals(copyText));
+        // A truncated file has no checksum, like a file of an early release.
+        if (copy.isPresent() && copyText.startsWith(text)) {
+            return copy;
+        }
+        return CheckedProperties.parse(text)
+                .filter(properties -> !properties.getProperty("version", "").isEmpty())
+                .or(() -> copy);
+    }
+
+    /** Writes the copy and then the file, each atomically. */
+    public static void write(Path file, Map<String, String> values) throws IOException {
+        CheckedProperties.write(copyOf(file), values);
+        CheckedProperties.write(file, values);
+    }
+
+    /** Rewrites the file and its copy unless both hold the result of {@link #read}. Only logs a failure, such as a full disk. */
+    public static void repair(Path file, Properties read) {
+        String expected = CheckedProperties.format(read);
+        try {
+            if (!text(file).equals(expected) || !text(copyOf(file)).equals(expected)) {
+                Map<String, String> values = new HashMap<>();
+                read.stringPropertyNames().forEach(key -> values.put(key, read.getProperty(key)));
+                write(file, values);
+                LOG.info("event=properties_rewritten file={}", file);
+            }
+        } catch (IOException e) {
+            LOG.warn("event=properties_not_rewritten file={} reason=\"{}\"", file, e.toString());
+        }
+    }
+
+    private static Path copyOf(Path file) {
+        return file.resolveSibling(file.getFileName() + ".copy");
+    }
+
+    private static String text(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    }
+}
