@@ -144,7 +144,7 @@ public final class LogDirectory implements AutoCloseable {
             DurableFiles.createDirectories(dir.resolve("shards"));
             lock = lock(dir);
             SnapshotSwitch.recover(dir.resolve("shards"));
-            boolean created = !Files.exists(dir.resolve(DirectoryState.PROPERTIES_FILE));
+            boolean created = !hasId(dir.resolve(DirectoryState.PROPERTIES_FILE));
             Uuid id = readOrCreateId(dir, runtime);
             boolean clean = Files.exists(dir.resolve(CLEAN_FILE));
             LogWitness witness = LogWitness.open(dir, clean || created, memory, runtime);
@@ -169,12 +169,9 @@ public final class LogDirectory implements AutoCloseable {
      */
     public static boolean isFromEarlyRelease(Path dir) {
         try {
-            Path file = dir.resolve(DirectoryState.PROPERTIES_FILE);
-            return Files.exists(file)
-                    && CopiedProperties.read(file)
-                            .filter(properties ->
-                                    properties.containsKey("directory.id") && !properties.containsKey(REVISION))
-                            .isPresent();
+            return CopiedProperties.read(dir.resolve(DirectoryState.PROPERTIES_FILE))
+                    .filter(properties -> properties.containsKey("directory.id") && !properties.containsKey(REVISION))
+                    .isPresent();
         } catch (IOException e) {
             return false;
         }
@@ -196,9 +193,14 @@ public final class LogDirectory implements AutoCloseable {
         return channel;
     }
 
+    /** The copy also replaces a deleted file, because the shards would otherwise wait for the directory with the old id. */
+    private static boolean hasId(Path file) throws IOException {
+        return Files.exists(file) || CopiedProperties.read(file).isPresent();
+    }
+
     private static Uuid readOrCreateId(Path dir, NodeRuntime runtime) throws IOException, LogDirectoryException {
         Path file = dir.resolve(DirectoryState.PROPERTIES_FILE);
-        if (!Files.exists(file)) {
+        if (!hasId(file)) {
             DurableFiles.createDirectories(dir);
             Uuid id = runtime.randomUuid();
             CopiedProperties.write(

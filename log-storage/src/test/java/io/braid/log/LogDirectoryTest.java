@@ -62,7 +62,7 @@ class LogDirectoryTest {
     }
 
     @Test
-    void idSurvivesCorruptionOfEitherFileButNotADeletion() throws Exception {
+    void idSurvivesTheLossOfEitherFile() throws Exception {
         Path file = path.resolve("directory.properties");
         Path copy = path.resolve("directory.properties.copy");
         open().close();
@@ -83,6 +83,11 @@ class LogDirectoryTest {
         }
 
         Files.delete(file);
+        open().close();
+        assertThat(file).hasBinaryContent(intact);
+
+        Files.delete(file);
+        Files.write(copy, flipped);
         open().close();
         assertThat(Files.readAllBytes(file)).isNotEqualTo(intact).isEqualTo(Files.readAllBytes(copy));
     }

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes {@link CheckedProperties} that cannot be rebuilt, with a copy in {@code NAME.copy}. The copy applies only
- * while the file is corrupt, so an operator can still delete or restore the file alone. Every file has a {@code version}.
+ * Reads and writes {@link CheckedProperties} that cannot be rebuilt, with a copy in {@code NAME.copy}. An intact file takes
+ * precedence, so an operator can restore it alone. Callers decide what a deleted file means. Every file has a {@code version}.
  * Stateless; methods block.
  */
 public final class CopiedProperties {
@@ -21,7 +21,7 @@ public final class CopiedProperties {
 
     private CopiedProperties() {}
 
-    /** Returns the properties in an existing file or its copy, or empty if both are unusable. Changes no file. */
+    /** Returns the properties in a file or its copy, or empty if both are unusable. Changes no file. */
     public static Optional<Properties> read(Path file) throws IOException {
         String text = text(file);
         String copyText = text(copyOf(file));

@@ -32,10 +32,14 @@ class ShardDirectoryMapTest {
         ShardDirectoryMap homes = new ShardDirectoryMap();
         homes.put(1, A);
         String text = homes.text();
-        for (int length = 0; length < text.length() - 1; length++) {
+        for (int length = 0; length < text.indexOf("\ncrc="); length++) {
             String cut = text.substring(0, length);
             assertThatThrownBy(() -> ShardDirectoryMap.parse(cut)).isInstanceOf(IllegalArgumentException.class);
         }
+        assertThatThrownBy(() -> ShardDirectoryMap.parse(text.replace("shard.1", "shard.3")))
+                .hasMessage("CRC mismatch");
+        String withoutCrc = text.substring(0, text.indexOf("crc=")); // as in release 0.5.0
+        assertThat(ShardDirectoryMap.parse(withoutCrc).all()).isEqualTo(Map.of(1, A));
     }
 
     @Test
