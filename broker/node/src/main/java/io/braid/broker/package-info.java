@@ -12,6 +12,7 @@
  *                               an object store
  * braid-store-claims          1, only with an object      Renews the broker's claim on the store
  *                               store
+ * braid-seen-metadata         1                           Records the applied metadata in the log directories
  * braid-view-lag              0 or 1                      Counting view records for group lag
  * braid-replica-reader        2                           Reads for lagging followers and shard copies
  * braid-replica-copy          Up to 5                     Copying shards from leaders; the fifth copies those with a

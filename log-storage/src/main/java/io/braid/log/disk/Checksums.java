@@ -1,6 +1,7 @@
 package io.braid.log.disk;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -33,5 +34,24 @@ public final class Checksums {
     public static Optional<String> verifiedLines(String text) {
         String lines = text.substring(0, Math.max(0, text.lastIndexOf(CRC_LINE)));
         return text.equals(withCrcLine(lines)) ? Optional.of(lines) : Optional.empty();
+    }
+
+    /**
+     * Returns the XOR of the 8-byte words of a file's range, which is between a buffer's position and limit. Unlike CRCs, the
+     * parities of ranges combine in any order, and zeros contribute nothing.
+     *
+     * @param position the range's position in the file
+     */
+    public static long parity(ByteBuffer range, long position) {
+        ByteBuffer bytes = range.slice().order(ByteOrder.LITTLE_ENDIAN);
+        long parity = 0;
+        int at = 0;
+        for (; at <= bytes.limit() - Long.BYTES; at += Long.BYTES) {
+            parity ^= bytes.getLong(at);
+        }
+        for (; at < bytes.limit(); at++) {
+            parity ^= (bytes.get(at) & 0xffL) << (at % Long.BYTES * Byte.SIZE);
+        }
+        return Long.rotateLeft(parity, (int) (position % Long.BYTES) * Byte.SIZE);
     }
 }

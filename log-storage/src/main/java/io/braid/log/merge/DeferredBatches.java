@@ -1,5 +1,6 @@
 package io.braid.log.merge;
 
+import io.braid.log.disk.Checksums;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.remote.SegmentData;
@@ -29,6 +30,7 @@ final class DeferredBatches implements SegmentData {
     private final List<Hole> holes = new ArrayList<>();
     private final CRC32C crc = new CRC32C();
     private int next;
+    private long parity;
 
     /** Adds a batch to the writer without copying it. Its segment must stay retained during the upload. */
     void add(SortedWriter writer, SourceBatch batch) throws IOException {
@@ -41,6 +43,7 @@ final class DeferredBatches implements SegmentData {
     public void read(FileChannel file, ByteBuffer target, long position) throws IOException {
         if (position == 0) {
             next = 0;
+            parity = 0;
             crc.reset();
         }
         for (long at = position; target.hasRemaining(); ) {
@@ -51,10 +54,16 @@ final class DeferredBatches implements SegmentData {
                 FILE.read(file, piece, at);
             } else {
                 readBatch(holes.get(next), piece, (int) (at - start));
+                parity ^= Checksums.parity(piece.rewind(), at);
             }
             at += piece.limit();
             target.position(target.position() + piece.limit());
         }
+    }
+
+    @Override
+    public long parityOfHoles() {
+        return parity;
     }
 
     private void readBatch(Hole hole, ByteBuffer piece, int offset) throws IOException {

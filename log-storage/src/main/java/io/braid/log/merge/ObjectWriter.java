@@ -1,12 +1,16 @@
 package io.braid.log.merge;
 
 import io.braid.log.catalog.CatalogEntry;
+import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.FileStep;
 import io.braid.log.index.SegmentIndexes;
 import io.braid.log.index.SegmentInfo;
+import io.braid.log.remote.CheckedData;
+import io.braid.log.remote.RemoteObject;
 import io.braid.log.remote.SegmentData;
 import io.braid.log.remote.ShardObjects;
 import io.braid.log.remote.StoredObject;
+import io.braid.log.segment.Segment;
 import io.braid.log.sorted.SortedWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -35,7 +39,18 @@ public record ObjectWriter(ShardObjects objects, int leaderEpoch) {
     /** Uploads a complete segment, and deletes its file. */
     StoredObject upload(SortedWriter.Written written, SegmentData data) throws IOException {
         int indexBytes = Math.toIntExact(written.indexBytes());
-        return objects.upload(written.file(), data, leaderEpoch, written.info().endPosition(), indexBytes)
-                .stored();
+        long dataBytes = written.info().endPosition();
+        RemoteObject object = objects.upload(
+                written.file(), new CheckedData(data, dataBytes, written.parity()), leaderEpoch, dataBytes, indexBytes);
+        Segment segment = OpenArchive.segmentOf(object, written.info());
+        try {
+            segment.index().verify();
+        } finally {
+            segment.close();
+        }
+        if (!object.hasIntactIndex()) {
+            throw new IOException(object.indexFile() + " was corrupted during its upload; check the disk");
+        }
+        return object.stored();
     }
 }

@@ -17,4 +17,9 @@ public interface SegmentData {
 
     /** Fills {@code target}. Each call starts at position 0, or where the previous call ended. */
     void read(FileChannel file, ByteBuffer target, long position) throws IOException;
+
+    /** Returns the {@link io.braid.log.disk.Checksums#parity} of the holes that were read since position 0. */
+    default long parityOfHoles() {
+        return 0;
+    }
 }

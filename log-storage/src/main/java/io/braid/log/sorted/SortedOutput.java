@@ -1,5 +1,6 @@
 package io.braid.log.sorted;
 
+import io.braid.log.disk.Checksums;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.rows.RowFileWriter;
 import java.io.IOException;
@@ -19,6 +20,8 @@ final class SortedOutput implements AutoCloseable {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     /** The file position of the buffer's first byte. */
     private long flushed;
+
+    private long parity;
 
     SortedOutput(Path file) throws IOException {
         channel = DurableFiles.create(file);
@@ -65,6 +68,7 @@ final class SortedOutput implements AutoCloseable {
         if (position < flushed) {
             int limit = bytes.limit();
             bytes.limit((int) Math.min(limit, bytes.position() + flushed - position));
+            parity ^= Checksums.parity(bytes, position);
             DurableFiles.write(channel, bytes, position);
             bytes.limit(limit);
         }
@@ -75,7 +79,8 @@ final class SortedOutput implements AutoCloseable {
     }
 
     void flush() throws IOException {
-        DurableFiles.write(channel, buffer.flip(), flushed);
+        parity ^= Checksums.parity(buffer.flip(), flushed);
+        DurableFiles.write(channel, buffer, flushed);
         flushed += buffer.limit();
         buffer.clear();
     }
@@ -84,6 +89,11 @@ final class SortedOutput implements AutoCloseable {
     RowFileWriter.Target rowFile() throws IOException {
         flush();
         return (magic, stamp, sections) -> new RowFileWriter(channel, flushed, magic, stamp, sections);
+    }
+
+    /** Returns the {@link Checksums#parity} of the flushed bytes, without those of a row file. */
+    long parity() {
+        return parity;
     }
 
     /** Resumes at a position after the caller has written directly to the channel. */

@@ -213,8 +213,12 @@ public final class SortedWriter implements AutoCloseable {
         return created;
     }
 
-    /** A complete file, whose index starts at the segment's end position. */
-    public record Written(Path file, SegmentInfo info, long indexBytes) {}
+    /**
+     * A complete file, whose index starts at the segment's end position.
+     *
+     * @param parity see {@link SortedOutput#parity}; covers the bytes before the index
+     */
+    public record Written(Path file, SegmentInfo info, long indexBytes, long parity) {}
 
     /** Like {@link #finish}, but leaves a temporary file that {@link #close} deletes. */
     public Written complete(SegmentInfo info, int run, SegmentIndexes older) throws IOException {
@@ -227,10 +231,11 @@ public final class SortedWriter implements AutoCloseable {
         long indexAt = out.position();
         out.fill(0, SortedFormat.fileHeader(created, run, logTag));
         long indexBytes = index.write(out.rowFile(), created, older);
+        long parity = out.parity();
         out.resumeAt(indexAt + indexBytes);
         out.write(SortedFormat.footer(indexAt, indexBytes, logTag));
         out.flush();
-        return new Written(temporary, created, indexBytes);
+        return new Written(temporary, created, indexBytes, parity);
     }
 
     /** Closes the file, and deletes it unless it was finished. */
