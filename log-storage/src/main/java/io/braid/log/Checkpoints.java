@@ -1,20 +1,24 @@
 package io.braid.log;
 
 import io.braid.log.disk.IoTask;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.segment.FilePins;
 import io.braid.log.state.CorruptStateException;
 import io.braid.log.state.RunFiles;
+import io.braid.log.state.StateRuns;
 import io.braid.log.table.Checkpoint;
 import io.braid.log.table.TableFlush;
 import io.braid.log.write.GroupFlusher;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -51,6 +55,9 @@ final class Checkpoints {
     private final AtomicReference<Flushed> uninstalled = new AtomicReference<>();
     private volatile boolean written;
     private volatile boolean corrupt;
+    /** Whether a checkpoint file is corrupt, so that a new checkpoint must replace all others. */
+    private volatile boolean replacesAll;
+
     private volatile long fullBytes;
     private volatile long oldestLsn;
 
@@ -94,6 +101,40 @@ final class Checkpoints {
             }
         } catch (IOException e) {
             context.directory().onWorkFailed(e);
+        }
+    }
+
+    /** Verifies the checkpoints and their runs, and has corrupt ones replaced. Any thread; blocks. */
+    void verify(SegmentStore disk) throws IOException {
+        Set<Long> runs = new LinkedHashSet<>();
+        for (Path file : files.checkpoints()) {
+            try {
+                runs.addAll(verify(disk, file));
+            } catch (CorruptStateException | NoSuchFileException e) {
+                // A newer checkpoint replaces it.
+            }
+        }
+        for (long run : runs) {
+            try {
+                StateRuns.verify(runFiles, disk, List.of(run));
+            } catch (CorruptStateException | NoSuchFileException e) {
+                // The log rebuilds its tables, or a newer run has replaced this one.
+            }
+        }
+    }
+
+    /** Verifies one checkpoint and its runs. Any thread; blocks. */
+    void verifyForCopy(Path file) throws IOException {
+        StateRuns.verify(runFiles, SegmentStore.LOCAL, verify(SegmentStore.LOCAL, file));
+    }
+
+    private List<Long> verify(SegmentStore disk, Path file) throws IOException {
+        try {
+            return Checkpoint.verify(disk, file);
+        } catch (CorruptStateException e) {
+            replacesAll = true;
+            context.onCorruption(0, 0, file, 0, "checkpoint: " + e.getMessage());
+            throw e;
         }
     }
 
@@ -171,8 +212,9 @@ final class Checkpoints {
     }
 
     boolean isRequested() {
-        return requestedLsn > Math.max(0, oldestLsn)
-                && requestedLsn <= Math.min(log.committedLsn(), log.nextLsn())
+        return (replacesAll
+                        || (requestedLsn > Math.max(0, oldestLsn)
+                                && requestedLsn <= Math.min(log.committedLsn(), log.nextLsn())))
                 && !awaitsCommit()
                 && !pins.isPinned();
     }
@@ -222,6 +264,7 @@ final class Checkpoints {
      */
     IoTask checkpoint(boolean alone) {
         idle = false;
+        replacesAll &= !alone;
         return task(true, alone ? 1 : KEPT);
     }
 

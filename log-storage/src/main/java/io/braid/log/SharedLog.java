@@ -92,6 +92,7 @@ public final class SharedLog implements AutoCloseable {
     private final KeyIndex keyIndex;
     private final LogErasure erasure;
     private final CommitMark commitMark;
+    private final LogScrub scrub;
 
     private LogTables tables;
     private SegmentSet segments;
@@ -147,6 +148,8 @@ public final class SharedLog implements AutoCloseable {
         this.archiveAccess =
                 new ArchiveAccess(state, maintenance, checkpoints, merger, compaction, reclaim, flusher, pins);
         this.keyIndex = new KeyIndex(context, pins, flusher, flusher::flushedLsn);
+        this.scrub = new LogScrub(
+                context, maintenance.damage(), checkpoints, keyIndex, flusher::flushedPosition, tail::logTag);
         this.erasure = new LogErasure(
                 context, mergeBudget, new ErasureAccess(archiveAccess, context, mergeBudget, this::archive));
         try {
@@ -286,6 +289,7 @@ public final class SharedLog implements AutoCloseable {
                 context,
                 tail.logTag(),
                 damage(),
+                checkpoints::verifyForCopy,
                 pins,
                 segments,
                 manifest.current(),
@@ -339,6 +343,11 @@ public final class SharedLog implements AutoCloseable {
     /** Returns the known corruption. Any thread. */
     public LogDamage damage() {
         return maintenance.damage();
+    }
+
+    /** Any thread. */
+    public LogScrub scrub() {
+        return scrub;
     }
 
     /** Returns a read of one verified batch for a replica that patches it. The read blocks, and any thread may run it. */
@@ -544,7 +553,8 @@ public final class SharedLog implements AutoCloseable {
      *     {@link #onCommitted} has not been called; try again later
      */
     public Optional<CompactionScan> compactionScan() {
-        return lifecycle.isOpen() ? compaction.scan(archive) : Optional.empty();
+        // Compaction would make lost offsets look like removed ones, and then delete their segment.
+        return lifecycle.isOpen() && !damage().needsCopy() ? compaction.scan(archive) : Optional.empty();
     }
 
     /** Installs the result of a scan, regardless of how the log has changed since. Cheap. */
@@ -676,6 +686,7 @@ public final class SharedLog implements AutoCloseable {
         views.invalidate();
         tail.start(segments, tables, recovered.nextOrdinal(), tag);
         flusher.reset(nextLsn(), LogPosition.of(recovered.nextOrdinal(), 0));
+        scrub.start(segments);
         checkpoints.start(recovered.replayedBytes());
         maintenance.start(recovered.manifest(), recovered.deleted());
         archive = new LogArchive(context, archiveAccess, recovered.archive());
@@ -712,6 +723,7 @@ public final class SharedLog implements AutoCloseable {
         if (!lifecycle.close()) {
             return;
         }
+        scrub.close();
         keyIndex.close(!lifecycle.hasFailed());
         maintenance.stop();
         compaction.stop();

@@ -14,6 +14,7 @@ import io.braid.broker.cleaner.CleanerConfig;
 import io.braid.broker.cleaner.CompactedTopics;
 import io.braid.broker.cleaner.LeftoverOriginals;
 import io.braid.broker.cleaner.LogCleaner;
+import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.cleaner.SurvivorReads;
 import io.braid.broker.component.Component;
 import io.braid.broker.config.LinkLoginKeys;
@@ -22,6 +23,7 @@ import io.braid.broker.config.MemoryPlan;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.RemoteStorageKeys;
+import io.braid.broker.config.RewriteKeys;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicSettingsCache;
 import io.braid.broker.delegation.ExpiredTokens;
@@ -91,6 +93,12 @@ record BrokerComponents(
         CompletableFuture<CarriedState> carried = new CompletableFuture<>(); // Queues provide it before any log opens.
         MoveRole moves = list.add(new MoveRole(node, carried::join, network));
         LogCleaner cleaner = addCleaner(node, moves, list);
+        node.metrics()
+                .cleaner()
+                .bind(list.add(new Scrubber(
+                        node.shards(),
+                        node.values().get(RewriteKeys.SCRUB_BYTES_PER_SECOND),
+                        node.values().get(RewriteKeys.SCRUB_INTERVAL_MS))));
         KeyIndexer keys = list.add(
                 new KeyIndexer(node.shards(), metadata::image, node.topicSettings(), BatchDecompressor::readCopy));
         node.metrics().state().bindKeyIndexes(keys::totals);

@@ -46,6 +46,7 @@ public final class LogSnapshot implements AutoCloseable {
     private final LogContext context;
     private final int logTag;
     private final LogDamage damage;
+    private final CheckpointCheck checkpoints;
     private final LogFiles files;
     private final FilePins pins;
     private final long endLsn;
@@ -75,6 +76,11 @@ public final class LogSnapshot implements AutoCloseable {
 
     private boolean closed;
 
+    /** Verifies a checkpoint and its runs, and throws if one is corrupt. */
+    public interface CheckpointCheck {
+        void verify(Path checkpoint) throws IOException;
+    }
+
     /** Reads the bytes of a file like {@link RangeReader#read}, without holding the file open. */
     interface Source {
         boolean read(ByteBuffer target, long position) throws IOException;
@@ -85,6 +91,7 @@ public final class LogSnapshot implements AutoCloseable {
             LogContext context,
             int logTag,
             LogDamage damage,
+            CheckpointCheck checkpoints,
             FilePins pins,
             SegmentSet all,
             SegmentManifest named,
@@ -96,6 +103,7 @@ public final class LogSnapshot implements AutoCloseable {
         this.context = context;
         this.logTag = logTag;
         this.damage = damage;
+        this.checkpoints = checkpoints;
         this.files = context.files();
         this.pins = pins;
         this.endLsn = endLsn;
@@ -184,6 +192,10 @@ public final class LogSnapshot implements AutoCloseable {
      */
     public synchronized void verify() throws IOException {
         manifest();
+        Optional<Path> checkpoint = checkpoint();
+        if (checkpoint.isPresent()) {
+            checkpoints.verify(checkpoint.get());
+        }
         if (corruption != null || damage.isDamaged()) {
             throw new IOException("the log of shard " + context.shard() + " must be repaired before it is copied: "
                     + (damage.isDamaged() ? damage.describe() : corruption + " is corrupt"));

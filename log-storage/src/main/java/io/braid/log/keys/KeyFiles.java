@@ -5,6 +5,7 @@ import io.braid.log.disk.CachedPages;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.files.LogContext;
 import io.braid.log.segment.FilePins;
 import io.braid.log.state.RunFiles;
@@ -59,6 +60,17 @@ final class KeyFiles {
         return context.files()
                 .keyRuns((file, reason) -> onCorrupt.accept(file + " " + reason))
                 .withCachedReads(this::openCached);
+    }
+
+    /** Verifies the committed runs. */
+    void verify(SegmentStore disk, Consumer<String> onCorrupt) throws IOException {
+        KeyManifest manifest = committed;
+        if (manifest != null) {
+            StateRuns.verify(
+                    context.files().keyRuns((file, reason) -> onCorrupt.accept(file + " " + reason)),
+                    disk,
+                    manifest.allRuns());
+        }
     }
 
     private CachedPages openCached(Path file) throws IOException {

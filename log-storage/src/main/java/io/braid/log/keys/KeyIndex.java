@@ -3,11 +3,12 @@ package io.braid.log.keys;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.segment.FilePins;
-import io.braid.log.state.StateBudget;
+import io.braid.log.state.CorruptStateException;
 import io.braid.log.state.StateRuns;
 import io.braid.log.state.WouldBlockException;
 import java.io.IOException;
@@ -374,17 +375,24 @@ public final class KeyIndex {
         }
     }
 
+    /** Verifies the open index's runs, and has it rebuilt if one is corrupt. Any thread; blocks. */
+    public void verify(SegmentStore disk) throws IOException {
+        Parts parts = open;
+        try {
+            if (parts != null) {
+                files.verify(disk, parts.index::onCorrupt);
+            }
+        } catch (CorruptStateException | NoSuchFileException e) {
+            // The index has been notified, or a merge has replaced the run.
+        }
+    }
+
     /** Verifies the checksums of an index on disk, and returns the problem, if any. */
     public static Optional<String> verify(LogFiles log) {
         try {
             if (Files.exists(log.keyManifest())) {
                 List<Long> ids = KeyManifest.read(log.keyManifest()).allRuns();
-                StateRuns runs = StateRuns.open(log.keyRuns((file, reason) -> {}), ids, new StateBudget(0));
-                try {
-                    runs.verify();
-                } finally {
-                    runs.release();
-                }
+                StateRuns.verify(log.keyRuns((file, reason) -> {}), SegmentStore.LOCAL, ids);
             }
             return Optional.empty();
         } catch (IOException e) {

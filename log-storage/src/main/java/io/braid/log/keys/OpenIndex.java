@@ -77,7 +77,7 @@ final class OpenIndex {
     /** Opens a committed index. Blocks. */
     OpenIndex(KeyFiles files, KeyManifest manifest) throws IOException {
         this.files = files;
-        this.store = files.store(reason -> corruption = reason);
+        this.store = files.store(this::onCorrupt);
         this.hash = new KeyHash(manifest.seed(), manifest.hashBits());
         List<KeyRun> runs = new ArrayList<>();
         try {
@@ -452,5 +452,9 @@ final class OpenIndex {
             lock.unlock();
             flushing.unlock();
         }
+    }
+
+    void onCorrupt(String reason) {
+        corruption = reason;
     }
 }

@@ -155,7 +155,7 @@ public final class SegmentReaders implements AutoCloseable {
     private static void retain(Segment segment, Reader reader) throws IOException {
         segment.retainFile();
         try {
-            reader.mapping = segment.file().mapping();
+            reader.mapping = segment.mapping();
         } catch (IOException | RuntimeException e) {
             segment.file().release();
             throw e;

@@ -187,9 +187,8 @@ public final class BatchRun {
         try {
             long start = start();
             int length = span(start);
-            boolean resident = !mayBeCold
-                    || (length < COPY_BELOW_BYTES && file.mapping().wasResident(start, length))
-                    || isResident(file);
+            // One read call costs no more than the check of the page cache.
+            boolean resident = !mayBeCold || (length >= COPY_BELOW_BYTES && isResident(file));
 
             if (resident && file.mapping().covers(start, length)) {
                 take(file, start, length, alloc, parts);

@@ -162,7 +162,7 @@ final class SortedOrder {
         if (copies == null || copies.capacity() < bytes) {
             copies = ByteBuffer.allocate(bytes);
         }
-        FileMapping mapping = segment.file().mapping();
+        FileMapping mapping = segment.mapping();
         int to = 0;
         for (int i = next; i < end && archived == null; i++) {
             int size = window.size(i);

@@ -32,19 +32,11 @@ public final class FileMapping {
     /** On Linux, an fsync includes the pages that were modified through a mapping. POSIX requires an msync for them. */
     private static final boolean NEEDS_MSYNC = !System.getProperty("os.name").equals("Linux");
 
-    /** {@link #wasResident} checks windows of 2^18 bytes, and keeps each result for this long. */
-    private static final long RESIDENCY_NS = 200_000_000;
-
-    private static final int WINDOW_SHIFT = 18;
-
     private final MappedByteBuffer bytes;
     private final MappingBudget budget;
 
     /** False on a simulated file system, whose mappings the kernel cannot prefetch. */
     private final boolean inKernel;
-
-    /** The time of each window's last check, with the result in the lowest bit. A race only repeats a check. */
-    private long[] windowChecks;
 
     private FileMapping(MappedByteBuffer bytes, boolean inKernel, MappingBudget budget) {
         this.bytes = bytes;
@@ -118,31 +110,6 @@ public final class FileMapping {
     /** Returns whether all pages of a range are cached. Costs one mincore call and causes no page fault. */
     boolean resident(long position, int length) {
         return bytes.slice((int) position, length).isLoaded();
-    }
-
-    /**
-     * Returns whether the window around a small range was entirely cached a moment ago. This saves a system call for
-     * each of many scattered reads, but the caller must tolerate a page fault and verify the bytes.
-     */
-    public boolean wasResident(long position, int length) {
-        int window = (int) (position >>> WINDOW_SHIFT);
-        if (!covers(position, length) || (position + length - 1) >>> WINDOW_SHIFT != window) {
-            return false;
-        }
-        long[] checks = windowChecks;
-        if (checks == null) {
-            checks = new long[(bytes.capacity() >>> WINDOW_SHIFT) + 1];
-            windowChecks = checks;
-        }
-        long nowNs = System.nanoTime();
-        long check = checks[window];
-        if (check == 0 || nowNs - check > RESIDENCY_NS) {
-            long start = (long) window << WINDOW_SHIFT;
-            boolean resident = resident(start, (int) Math.min(1 << WINDOW_SHIFT, bytes.capacity() - start));
-            check = (nowNs & ~1L) | (resident ? 1 : 0);
-            checks[window] = check;
-        }
-        return (check & 1) != 0;
     }
 
     /** Asks the kernel to prefetch a range, without waiting for it. */

@@ -161,6 +161,14 @@ public final class Segment {
         return file;
     }
 
+    /**
+     * Returns the mapping of a sealed segment's retained file, which covers nothing if the file is truncated. The JVM reports an access
+     * beyond a file's end only later, in unrelated code.
+     */
+    public FileMapping mapping() throws IOException {
+        return file.isLocal() && file.reader().size() >= endPosition ? file.mapping() : FileMapping.NONE;
+    }
+
     /** Returns the in-memory index of an unsealed segment. */
     public ActiveIndex rows() {
         return rows;

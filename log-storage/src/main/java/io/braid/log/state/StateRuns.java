@@ -1,6 +1,8 @@
 package io.braid.log.state;
 
+import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.disk.SegmentStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,6 +88,36 @@ public final class StateRuns {
             for (int group = 0; group < run.groups(); group++) {
                 run.index(group, true);
             }
+        }
+    }
+
+    /**
+     * Verifies the files of runs without using or changing any cache. Blocks.
+     *
+     * @param files opens the files
+     */
+    public static void verify(RunFiles store, SegmentStore files, List<Long> ids) throws IOException {
+        RunStore reading = new RunStore() {
+            @Override
+            public long create(RunStore.Contents contents) throws IOException {
+                return store.create(contents);
+            }
+
+            @Override
+            public RangeReader open(long id) throws IOException {
+                return files.open(store.file(id));
+            }
+
+            @Override
+            public CorruptStateException onCorrupt(long id, String reason) {
+                return store.onCorrupt(id, reason);
+            }
+        };
+        StateRuns opened = open(reading, ids, new StateBudget(0));
+        try {
+            opened.verify();
+        } finally {
+            opened.release();
         }
     }
 

@@ -1,6 +1,8 @@
 package io.braid.log.table;
 
+import io.braid.log.disk.SegmentStore;
 import io.braid.log.rows.RowFile;
+import io.braid.log.state.CorruptStateException;
 import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
 import io.braid.log.state.StateRuns;
@@ -101,6 +103,18 @@ public record Checkpoint(Position at, LogTables tables) {
     /** Returns the ids of the runs that a checkpoint needs, which are none if it is a full one. Blocks. */
     public static List<Long> runsOf(Path file) throws IOException {
         try (RowFile rows = CheckpointReader.open(file)) {
+            return CheckpointReader.runs(rows);
+        }
+    }
+
+    /**
+     * Verifies every page of a checkpoint, and returns the ids of its runs. Blocks.
+     *
+     * @throws CorruptStateException if the file is corrupt
+     */
+    public static List<Long> verify(SegmentStore store, Path file) throws IOException {
+        try (RowFile rows = CheckpointReader.open(store, file, CorruptStateException::new)) {
+            rows.verify();
             return CheckpointReader.runs(rows);
         }
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Loads one checkpoint, and throws an IOException with a reason for any inconsistency. Owned by one thread; blocks. */
 final class CheckpointReader {
@@ -42,7 +43,11 @@ final class CheckpointReader {
     }
 
     static RowFile open(Path path) throws IOException {
-        return RowFile.open(SegmentStore.LOCAL, path, CheckpointFormat.MAGIC, CheckpointFormat.KNOWN, IOException::new);
+        return open(SegmentStore.LOCAL, path, IOException::new);
+    }
+
+    static RowFile open(SegmentStore store, Path path, Function<String, IOException> corrupt) throws IOException {
+        return RowFile.open(store, path, CheckpointFormat.MAGIC, CheckpointFormat.KNOWN, corrupt);
     }
 
     /** See {@link Checkpoint#read}. Closes the tables unless it returns them. */

@@ -14,6 +14,7 @@ import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.fetch.FetchKey;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
@@ -401,6 +402,7 @@ public final class FetchHandler implements ApiHandler {
                     .setLastStableOffset(p.lastStableOffset())
                     .setLogStartOffset(p.logStartOffset());
         }
+        p.takeCorruption().ifPresent(description -> reportCorruption(data, p.shardId(), description));
         p.divergence()
                 .ifPresent(
                         end -> data.divergingEpoch().setEpoch(end.leaderEpoch()).setEndOffset(end.endOffset()));
@@ -422,6 +424,17 @@ public final class FetchHandler implements ApiHandler {
                     });
         }
         return data;
+    }
+
+    /** Lets clients retry silently while another replica can take over. Otherwise, they report the error to their applications. */
+    private void reportCorruption(FetchResponseData.PartitionData data, int shardId, String description) {
+        CorruptionTag.add(data, description);
+        if (service.image()
+                .shard(shardId)
+                .filter(shard -> shard.isr().size() <= 1)
+                .isPresent()) {
+            data.setErrorCode(Errors.CORRUPT_MESSAGE.code());
+        }
     }
 
     private static FetchResponseData failed(Errors error, int sessionId) {

@@ -58,6 +58,9 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
 
     // The result of the current round.
     private Errors error = Errors.NONE;
+    /** Describes the corrupt batch that caused the error, or is null. */
+    private String corruption;
+
     private PartitionSnapshot snapshot;
     private int preferredReplica = ReplicaSelector.LEADER;
     private Optional<EpochEnd> divergence = Optional.empty();
@@ -320,6 +323,18 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
 
     void onDownloading(CompletableFuture<Void> loaded) {
         download = loaded;
+    }
+
+    void onCorrupt(String description) {
+        fail(Errors.KAFKA_STORAGE_ERROR);
+        corruption = description;
+    }
+
+    /** Returns the description of a corrupt batch once, for the response. */
+    Optional<String> takeCorruption() {
+        Optional<String> taken = Optional.ofNullable(corruption).filter(text -> error == Errors.KAFKA_STORAGE_ERROR);
+        corruption = null;
+        return taken;
     }
 
     void onStoreFailed() {

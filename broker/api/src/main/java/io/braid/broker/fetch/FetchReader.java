@@ -1,6 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.shard.ResolvedPartition;
+import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
@@ -207,6 +208,10 @@ final class FetchReader {
     private static void fail(FetchPartition p, Throwable e) {
         if (e instanceof StoreException || e instanceof NotCachedException) {
             p.onStoreFailed(); // the cache logs the cause
+            return;
+        }
+        if (e instanceof CorruptBatchException) {
+            p.onCorrupt(e.getMessage()); // the log reports the cause once
             return;
         }
         LOG.error(

@@ -58,6 +58,19 @@ public final class RewriteKeys {
             "15000",
             "The minimum interval at which each log is checked for segments to rewrite.");
 
+    public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND = key(
+            "log.scrub.bytes.per.second",
+            longInteger(0, Long.MAX_VALUE).in("bytes/s"),
+            "8388608",
+            "The rate at which a broker reads its logs in the background to find corruption. The default covers about"
+                    + " 700 GB per day. 0 disables the scrub.");
+    public static final ConfigKey<Long> SCRUB_INTERVAL_MS = key(
+            "log.scrub.interval.ms",
+            longInteger(1, Long.MAX_VALUE).in("ms"),
+            "86400000",
+            "The interval at which the scrub verifies each log again, if its rate allows. A small log is verified more"
+                    + " often: every 10 minutes for each MiB of its size.");
+
     private RewriteKeys() {}
 
     public static RewriteConfig settings(ConfigValues values) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -74,6 +75,7 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                         Throwable cause = failure == null ? null : Errors.maybeUnwrapException(failure);
                         if (cause != null
                                 && (!(cause instanceof RetriableException)
+                                        || cause instanceof CorruptRecordException
                                         || cause instanceof UnknownTopicIdException)) {
                             throw new CompletionException(cause);
                         }
@@ -100,6 +102,12 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                             unresolved.put(
                                     result.id().partition(),
                                     offsets.get(result.id().partition()));
+                        } else if (result.error() == Errors.CORRUPT_MESSAGE) {
+                            throw result.error()
+                                    .exception("cannot read partition "
+                                            + result.id().partition() + " of " + topic.name() + ": "
+                                            + result.corruption()
+                                                    .orElse(result.error().message()));
                         } else if (succeeded(result.error()) && (page.next() != page.requested() || page.atEnd())) {
                             if (lacksEpoch(page)) {
                                 unresolved.put(page.partition(), page.nextPosition());

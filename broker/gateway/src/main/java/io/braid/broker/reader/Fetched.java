@@ -1,5 +1,6 @@
 package io.braid.broker.reader;
 
+import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.EOFException;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * The fetch response for one partition.
  *
+ * @param corruption names the corrupt offsets that caused the error
  * @param batches complete batches in a heap buffer
  * @param large a batch that is too large to decode; if present, {@code batches} is empty
  * @param logStart the log start offset, or -1 if it is unknown
@@ -25,6 +27,7 @@ import org.apache.kafka.common.protocol.Errors;
 public record Fetched(
         int partition,
         Errors error,
+        Optional<String> corruption,
         ByteBuffer batches,
         Optional<Large> large,
         List<AbortedTransaction> aborted,
@@ -60,6 +63,7 @@ public record Fetched(
         return new Fetched(
                 response.partitionIndex(),
                 Errors.forCode(response.errorCode()),
+                CorruptionTag.in(response),
                 isLarge ? ByteBuffer.allocate(0) : copy,
                 isLarge ? Optional.of(Large.of(copy)) : Optional.empty(),
                 response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
@@ -118,12 +122,14 @@ public record Fetched(
                 ? new Fetched(
                         partition,
                         Errors.NONE,
+                        Optional.empty(),
                         ByteBuffer.allocate(0),
                         Optional.of(Large.of(batch)),
                         List.of(),
                         UNKNOWN,
                         UNKNOWN)
-                : new Fetched(partition, Errors.NONE, batch, Optional.empty(), List.of(), UNKNOWN, UNKNOWN);
+                : new Fetched(
+                        partition, Errors.NONE, Optional.empty(), batch, Optional.empty(), List.of(), UNKNOWN, UNKNOWN);
     }
 
     /** Returns the leader epoch of the last batch that starts below an offset, or -1. */

@@ -2,12 +2,14 @@ package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
 import io.braid.broker.operations.RequestSender;
+import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +38,11 @@ final class ReaderConnection implements RequestSender {
     private static final int EXPANSION = 4;
 
     /** @param page null after an error */
-    record Result(PartitionId id, Errors error, Page page) {}
+    record Result(PartitionId id, Errors error, Page page, Optional<String> corruption) {
+        Result(PartitionId id, Errors error, Page page) {
+            this(id, error, page, Optional.empty());
+        }
+    }
 
     private record Part(PartitionId id, Position from, PartitionData data) {
         /** Returns the reader to the first offset at which the log differs from the one that it has read. */
@@ -135,7 +141,7 @@ final class ReaderConnection implements RequestSender {
         for (Part part : parts) {
             Errors error = Errors.forCode(part.data().errorCode());
             if (error != Errors.NONE) {
-                results.add(new Result(part.id(), error, null));
+                results.add(new Result(part.id(), error, null, CorruptionTag.in(part.data())));
             } else if (part.data().divergingEpoch().endOffset() >= 0) {
                 results.add(new Result(part.id(), error, part.rewind()));
             } else if (part.data().lastStableOffset() >= 0 && left > 0) { // a gateway reports -1 without a leader

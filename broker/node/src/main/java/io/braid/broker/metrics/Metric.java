@@ -171,6 +171,13 @@ public enum Metric {
             Kind.COUNTER,
             "passes",
             "The number of failed compaction passes. The cleaner retries them."),
+    SCRUB_BYTES_READ(
+            "braid.scrub.read.bytes", Kind.COUNTER, "bytes", "The bytes that the scrub has read to find corruption."),
+    SCRUB_PENDING_BYTES(
+            "braid.scrub.pending.bytes",
+            Kind.GAUGE,
+            "bytes",
+            "The size of the segments that the scrub's running passes have yet to verify."),
     CLEANER_PARTITIONS("braid.cleaner.partitions", Kind.COUNTER, "partitions", "The number of partitions compacted."),
     CLEANER_BYTES_READ(
             "braid.cleaner.read.bytes",

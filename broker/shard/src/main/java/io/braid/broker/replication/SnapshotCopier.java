@@ -194,7 +194,8 @@ final class SnapshotCopier implements AutoCloseable {
                 settings.brokerId(),
                 membership.brokerEpoch(),
                 ReplicationLane.CATCHING_UP);
-        var request = new ReplicaSnapshotRequest(follower, job.shardId(), job.leaderEpoch());
+        var request =
+                new ReplicaSnapshotRequest(follower, job.shardId(), job.leaderEpoch(), target.isEmpty(job.shardId()));
         var snapshot =
                 (ReplicaSnapshotResponse) call(client, ReplicationApis.REPLICA_SNAPSHOT, request, MANIFEST_TIMEOUT);
         if (snapshot.error() == Errors.OFFSET_NOT_AVAILABLE) {

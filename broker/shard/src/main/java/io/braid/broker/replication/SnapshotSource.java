@@ -66,7 +66,7 @@ final class SnapshotSource implements AutoCloseable {
         int brokerId = request.follower().brokerId();
         var unused = logs.snapshot(request.shardId(), replacesReplica(shard)).whenComplete((snapshot, failure) -> {
             if (failure == null) {
-                read(context, () -> opened(brokerId, shard, snapshot), ReplicaSnapshotResponse::failed);
+                read(context, () -> opened(request, shard, snapshot), ReplicaSnapshotResponse::failed);
             } else {
                 ApiError error = ApiError.fromThrowable(failure);
                 context.reply(ReplicaSnapshotResponse.failed(error.error(), error.messageWithFallback()));
@@ -79,12 +79,15 @@ final class SnapshotSource implements AutoCloseable {
         return !Collections.disjoint(shard.removing(), shard.isr());
     }
 
-    private ApiMessage opened(int brokerId, ShardImage shard, LogSnapshot snapshot) throws IOException {
+    private ApiMessage opened(ReplicaSnapshotRequest request, ShardImage shard, LogSnapshot snapshot)
+            throws IOException {
+        int brokerId = request.follower().brokerId();
         SnapshotManifest manifest;
         try {
             manifest = snapshot.manifest();
-            if (replacesReplica(shard) && shard.isr().size() > 1) {
-                snapshot.verify(); // Otherwise, moves could replace every intact replica with a corrupt copy.
+            // A corrupt copy is better than none only if it replaces nothing, and no intact replica can take over.
+            if (shard.isr().size() > 1 || !request.emptyLog()) {
+                snapshot.verify();
             }
         } catch (IOException | RuntimeException e) {
             snapshot.close();

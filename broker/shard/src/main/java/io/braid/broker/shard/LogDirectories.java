@@ -151,6 +151,10 @@ public final class LogDirectories {
         return home(shardId).install(shardId, manifest);
     }
 
+    boolean hasFiles(int shardId) throws IOException {
+        return home(shardId).hasFiles(shardId);
+    }
+
     /** Deletes all files of a shard, whose log must be closed. Blocks. */
     void drop(int shardId) throws IOException {
         home(shardId).drop(shardId);

@@ -215,6 +215,11 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
      * {@link #finishInstall}. Blocks.
      */
     @Override
+    public boolean isEmpty(int shardId) throws IOException {
+        return !directories.hasFiles(shardId);
+    }
+
+    @Override
     public SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException {
         if (shards.query(
                         shardId, Delivery.CONTROL, false, host -> host.replica().mustKeep(manifest.endLsn()))

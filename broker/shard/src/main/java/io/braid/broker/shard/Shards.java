@@ -11,6 +11,7 @@ import io.braid.broker.shard.replica.OpenTransactionLimit;
 import io.braid.broker.shard.replica.ReplicaConfig;
 import io.braid.image.ClusterImage;
 import io.braid.image.Location;
+import io.braid.log.LogScrub;
 import io.braid.log.SharedLog;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
@@ -225,6 +226,11 @@ public final class Shards implements ShardAccess, AutoCloseable {
     /** Selects the topics that have a key index. Call this before the shards serve reads. */
     public void keyPolicy(KeyIndexPolicy policy) {
         open.keyPolicy(policy);
+    }
+
+    /** Returns a shard's scrub, or empty if the shard is not on this broker. Any thread. */
+    public Optional<LogScrub> scrub(int shardId) {
+        return Optional.ofNullable(open.find(shardId)).map(host -> host.log().scrub());
     }
 
     /** Returns a shard's key index, or empty if the shard is not on this broker. Any thread. */

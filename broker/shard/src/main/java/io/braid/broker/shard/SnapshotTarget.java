@@ -12,6 +12,11 @@ public interface SnapshotTarget {
         return true;
     }
 
+    /** Returns whether a copy would replace no files. */
+    default boolean isEmpty(int shardId) throws IOException {
+        return false;
+    }
+
     /** Starts a copy, or resumes an interrupted one. */
     SnapshotInstall beginInstall(int shardId, SnapshotManifest manifest) throws IOException;
 

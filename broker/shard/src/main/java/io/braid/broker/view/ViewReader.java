@@ -274,7 +274,7 @@ public final class ViewReader {
                 reached[0] = batch.endOffset();
                 return pass.take(batch);
             });
-        } catch (NotCachedException | StoreException e) {
+        } catch (NotCachedException | StoreException | CorruptBatchException e) {
             if (reached[0] == scannedTo) {
                 throw e;
             }

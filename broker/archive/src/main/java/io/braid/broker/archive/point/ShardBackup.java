@@ -54,6 +54,7 @@ public record ShardBackup(
     }
 
     private static void writeFiles(LogSnapshot snapshot, DataOutputStream out) throws IOException {
+        snapshot.verify(); // Otherwise, corrupt points would displace the intact ones.
         List<SnapshotFile> files = snapshot.manifest().files().stream()
                 .filter(file -> !file.name().startsWith("object-"))
                 .toList();

@@ -108,7 +108,7 @@ final class RecordEventStream {
             cause = HttpError.of(Errors.forException(cause), cause.getMessage());
         }
         if (cause instanceof HttpError error) {
-            if (explains) {
+            if (explains || error.code().equals(Errors.CORRUPT_MESSAGE.name())) {
                 Fields reason = Fields.of("code", error.code()).with("message", error.getMessage());
                 var unused = stream.send(EventChunk.withoutId("end", reason));
             }

@@ -46,6 +46,7 @@ final class RecordReading {
     private long scannedRecords;
     private boolean fromStart;
     private boolean overQuota;
+    private boolean atCorruption;
     private Set<ScanWarning> warnings = Set.of();
     private int nextBytes = FIRST_BYTES;
     private int lastEpoch = -1;
@@ -221,6 +222,7 @@ final class RecordReading {
         }
         if (left <= 0
                 || overQuota
+                || atCorruption
                 || merge.heldBytes() > MAX_HELD_BYTES
                 || call.client().runtime().nowNs() - startNs > MAX_NS) {
             fillPage(true);
@@ -247,8 +249,13 @@ final class RecordReading {
 
     private void buffer(Collection<Fetched> all) {
         long before = scannedBytes;
+        boolean hasRecords = scannedBytes > 0 || all.stream().anyMatch(fetched -> fetched.sizeBytes() > 0);
         for (Fetched fetched : all) {
-            RecordSource.check(source.topic(), fetched.partition(), fetched.error());
+            if (fetched.corruption().isPresent() && hasRecords) {
+                atCorruption = true; // The first page without other records reports it.
+                continue;
+            }
+            RecordSource.check(source.topic(), fetched);
             scannedBytes += fetched.sizeBytes();
             long from = merge.wanted().getOrDefault(fetched.partition(), Long.MAX_VALUE);
             int partition = fetched.partition();
@@ -261,7 +268,7 @@ final class RecordReading {
             lastEpoch = Math.max(lastEpoch, fetched.epochBelow(next));
         }
         // The leader returned nothing below the end offset; a leader election may be in progress.
-        if (scannedBytes == before) {
+        if (scannedBytes == before && !atCorruption) {
             throw HttpError.of(Errors.OFFSET_NOT_AVAILABLE, "the leader does not have all records yet");
         }
     }

@@ -133,9 +133,10 @@ public final class RecordRoutes {
                 .thenCompose(fetched -> decoder.prepare(fetched, position, RecordDecoder.UNCHARGED))
                 .thenApply(fetched -> {
                     for (Fetched one : fetched) {
-                        if (one.error() != Errors.NONE && one.error() != Errors.OFFSET_OUT_OF_RANGE) {
-                            throw HttpError.of(one.error());
+                        if (one.error() != Errors.OFFSET_OUT_OF_RANGE) {
+                            RecordSource.check(source.topic(), one);
                         }
+
                         Optional<StoredRecord> found = at(offset, one, decoder);
                         if (found.isPresent()) {
                             return Response.json(RecordJson.of(found.get(), format));

@@ -68,9 +68,20 @@ public record RecordSource(Client client, TopicImage topic) {
 
     /** Throws the error of a partition, if it has one. */
     static void check(TopicImage topic, int partition, Errors error) {
+        check(topic, partition, error, error.message());
+    }
+
+    static void check(TopicImage topic, Fetched fetched) {
+        check(
+                topic,
+                fetched.partition(),
+                fetched.error(),
+                fetched.corruption().orElse(fetched.error().message()));
+    }
+
+    private static void check(TopicImage topic, int partition, Errors error, String reason) {
         if (error != Errors.NONE) {
-            throw HttpError.of(
-                    error, "cannot read partition " + partition + " of " + topic.name() + ": " + error.message());
+            throw HttpError.of(error, "cannot read partition " + partition + " of " + topic.name() + ": " + reason);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.reader.Fetched;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ShardPosition;
@@ -41,6 +42,7 @@ final class ScanFetcher {
     private final Map<Integer, InFlight> inFlight = new HashMap<>();
     private final Map<Integer, Long> movedDigests = new HashMap<>();
     private final Map<Lane, Long> retryAtNs = new HashMap<>();
+    private final Set<Lane> corrupt = new HashSet<>();
     private long receivedBytes;
     private int rounds;
 
@@ -116,7 +118,7 @@ final class ScanFetcher {
                 receivedBytes += shard.batches().sizeInBytes();
                 lanes.get(i).onResponse(shard).ifPresent(progress::warn);
             } else {
-                onFailure(lanes.get(i), source.failure(shard.error()));
+                onError(lanes.get(i), shard.error(), "a batch is corrupt on disk; braid health names the offsets");
             }
         }
     }
@@ -147,7 +149,11 @@ final class ScanFetcher {
             receivedBytes += fetched.sizeBytes();
             lane.onResponse(from, fetched);
         } else if (fetched.error() != Errors.OFFSET_OUT_OF_RANGE) {
-            onFailure(lane, source.failure(fetched.error()));
+            onError(
+                    lane,
+                    fetched.error(),
+                    "partition " + fetched.partition() + ": "
+                            + fetched.corruption().orElse("corrupt on disk"));
         }
     }
 
@@ -173,6 +179,14 @@ final class ScanFetcher {
             }
         }
         return received;
+    }
+
+    /** Fails the read at corruption that no replica can repair, after the records that were received before it. */
+    private void onError(Lane lane, Errors error, String corruption) {
+        if (error == Errors.CORRUPT_MESSAGE && (receivedBytes == 0 || !corrupt.add(lane))) {
+            throw HttpError.of(error, "cannot read topic " + source.topic().name() + ": " + corruption);
+        }
+        onFailure(lane, source.failure(error));
     }
 
     private static void onFailure(Lane lane, RuntimeException failure) {
