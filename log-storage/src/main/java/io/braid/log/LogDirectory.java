@@ -450,7 +450,7 @@ public final class LogDirectory implements AutoCloseable {
         expected(shardId).remove(ExpectedFiles.Kind.values());
     }
 
-    private boolean hasFiles(int shardId) throws IOException {
+    public boolean hasFiles(int shardId) throws IOException {
         return !DurableFiles.list(shardPath(shardId)).isEmpty();
     }
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Corrupts the files of open logs. Every read returns the right bytes or fails, and the scrub finds every cause of a failure. */
+@Tag("integration")
 class DamageTest {
     private static final int PARTITIONS = 3;
     private static final int BATCHES = 90;
@@ -46,7 +48,7 @@ class DamageTest {
     private final List<ByteBuffer> written = new ArrayList<>();
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("braid.seeds", 24));
+        return LongStream.range(0, Long.getLong("braid.seeds", 64));
     }
 
     /** Writes the same batches to each log: sorted segments, then unsorted ones, then an active one. */

@@ -258,7 +258,8 @@ public final class Segment {
         if (absorbed) {
             return false;
         }
-        if (liveWitness != null && test.isLive(liveWitness)) {
+        // The lost batches of an incomplete segment may be live, and deleting it would hide their loss.
+        if (incomplete || (liveWitness != null && test.isLive(liveWitness))) {
             return true;
         }
         liveWitness = null;
