@@ -4,13 +4,18 @@ import static io.braid.cli.backup.BackupSupport.braid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.config.ConfigException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
+import io.braid.controller.Command;
+import io.braid.controller.ConfigChange;
+import io.braid.image.ClusterImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses a node with an object store, whose topic {@code old} disabled uploads before the store existed. */
+/** Uses a node with an object store, whose topic {@code old} has a value that an earlier release accepted. */
 @Timeout(180)
 class UnsafeValuesTest {
     private static final String NO_UPLOAD = "remote.log.copy.disable=true";
@@ -32,11 +37,13 @@ class UnsafeValuesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        try (TestNode withoutStore = TestNode.start(dir.resolve("data"))) {
-            braid(withoutStore, "topics create old --config " + NO_UPLOAD);
-            braid(withoutStore, "topics create plain");
-        }
         node = TestNode.start(dir.resolve("data"), BackupSupport.settings(Files.createDirectory(dir.resolve("store"))));
+        braid(node, "topics create old plain");
+        var stored = ConfigChange.Operation.set("remote.log.copy.disable", "true");
+        NodeInternals.submit(
+                node.node(),
+                new Command.AlterConfigs(
+                        List.of(new ConfigChange(ClusterImage.TOPIC_RESOURCE, "old", false, List.of(stored))), false));
     }
 
     @AfterAll
@@ -46,7 +53,7 @@ class UnsafeValuesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "remote.log.copy.disable, TRUE, every topic is uploaded",
+        "remote.log.copy.disable, TRUE, a cluster with an object store uploads every topic",
         "remote.log.delete.on.disable, true, records stay in the object store",
         "file.delete.delay.ms, 60001, deleted records are not kept"
     })

@@ -29,7 +29,7 @@ final class NodeConfigChecks {
         checks.topics();
         checks.groups();
         checks.remoteStorage();
-        UnsafeValues.checkChanges(Map.of(), values.given(), values).ifPresent(checks.problems::add);
+        UnsafeValues.checkChanges(Map.of(), values.given()).ifPresent(checks.problems::add);
         return List.copyOf(checks.problems);
     }
 

@@ -52,7 +52,7 @@ public final class TopicConfigs {
 
     /** Rejects the {@link UnsafeValues} that a change adds to the stored settings of a topic, rule or broker. */
     public Optional<ConfigProblem> checkSafety(Map<String, String> stored, Map<String, String> resulting) {
-        return UnsafeValues.checkChanges(stored, resulting, node);
+        return UnsafeValues.checkChanges(stored, resulting);
     }
 
     /** Rejects an index for a view or an internal topic, given the topic's own, individually valid settings. */

@@ -305,7 +305,7 @@ public final class TopicKeys {
                                     "false",
                                     "Whether remote data is deleted when remote storage is disabled.")
                             .ignored(
-                                    "Archived records remain until retention deletes them. With an object store, true is rejected."),
+                                    "Archived records remain until retention deletes them. The value true is rejected."),
                     key(
                                     "remote.copy.lag.ms",
                                     longInteger(-1, Long.MAX_VALUE).in("ms"),

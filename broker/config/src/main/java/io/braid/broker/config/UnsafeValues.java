@@ -15,28 +15,25 @@ public final class UnsafeValues {
     private UnsafeValues() {}
 
     /** Returns the first problem among the settings that differ from the stored ones. */
-    static Optional<ConfigProblem> checkChanges(
-            Map<String, String> stored, Map<String, String> settings, ConfigValues node) {
-        boolean hasStore = !node.get(RemoteStorageKeys.URL).isEmpty();
+    static Optional<ConfigProblem> checkChanges(Map<String, String> stored, Map<String, String> settings) {
         return new TreeMap<>(settings)
                 .entrySet().stream()
                         .filter(setting -> !setting.getValue().equals(stored.get(setting.getKey())))
-                        .flatMap(setting -> check(setting.getKey(), setting.getValue(), hasStore).stream())
+                        .flatMap(setting -> check(setting.getKey(), setting.getValue()).stream())
                         .findFirst();
     }
 
     /** Checks a topic, rule or broker setting. Ignores values that are invalid for their key. */
-    public static Optional<ConfigProblem> check(String name, String value, boolean hasStore) {
-        boolean inStore = hasStore && Boolean.parseBoolean(value.trim());
+    public static Optional<ConfigProblem> check(String name, String value) {
+        boolean enabled = Boolean.parseBoolean(value.trim());
         String reason =
                 switch (name) {
                     case "remote.log.copy.disable" ->
-                        inStore
-                                ? "every topic is uploaded to the object store; remove the setting, or use a cluster without"
-                                        + " remote.storage.url"
+                        enabled
+                                ? "a cluster with an object store uploads every topic; remove the setting, and keep the topic in a cluster without remote.storage.url"
                                 : null;
                     case "remote.log.delete.on.disable" ->
-                        inStore
+                        enabled
                                 ? "records stay in the object store when tiering is disabled; remove the setting, and"
                                         + " delete them with retention or braid erase"
                                 : null;

@@ -148,7 +148,7 @@ final class RuleSync {
             return Optional.of(SettingRules.TIERING_IS_LOCAL);
         }
         Optional<String> invalid = RuleKeys.check(key, value)
-                .or(() -> UnsafeValues.check(key, value, true))
+                .or(() -> UnsafeValues.check(key, value))
                 .map(ConfigProblem::message);
         if (invalid.isEmpty()
                 && REPLICA_COUNTS.contains(key)

@@ -164,7 +164,7 @@ public final class SettingRules {
             return Optional.of("is too long");
         }
         Optional<String> invalid = key.check(value).map(ConfigProblem::reason).or(() -> UnsafeValues.check(
-                        key.name(), value, true)
+                        key.name(), value)
                 .map(unsafe -> "promises a protection that Braid does not give"));
         if (invalid.isEmpty()
                 && key.equals(TopicKeys.MIN_INSYNC_REPLICAS)
