@@ -38,6 +38,13 @@ public final class ElectionHistory {
         return shard.isr().isEmpty() && ids != null && !ids.contains(directoryId.toString());
     }
 
+    static boolean lastMemberLacksDisk(ClusterImage image, ShardImage shard) {
+        return image.broker(shard.lastKnownLeader())
+                .filter(last -> last.directoryIds().stream().allMatch(id -> awaitsOtherDirectory(image, shard, id)))
+                .filter(last -> !last.directoryIds().isEmpty())
+                .isPresent();
+    }
+
     static Decision follow(Command command, Decision decision, ClusterImage image) {
         if (image.metadataVersion() < MetadataVersion.FORCED_ELECTIONS) {
             return decision;

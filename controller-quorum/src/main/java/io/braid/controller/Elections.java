@@ -116,15 +116,17 @@ final class Elections {
     }
 
     /**
-     * Elects the last known leader if it is running, or else the first running replica that is not still being added.
+     * Elects the last known leader if it is running with its disks, or else the first running replica that is not still being added.
      * The new leader is the only ISR member, because the others must now follow its log.
      */
     private Elected electUnclean(ShardImage shard, List<Integer> isr) {
         int last = shard.lastKnownLeader();
-        if (shard.replicas().contains(last) && isRunning(last)) {
-            return new Elected(last, List.of(last));
+        List<Integer> candidates = new ArrayList<>(shard.settledReplicas());
+        if (shard.replicas().contains(last)) {
+            candidates.remove(Integer.valueOf(last));
+            candidates.add(ElectionHistory.lastMemberLacksDisk(image, shard) ? candidates.size() : 0, last);
         }
-        for (int replica : shard.settledReplicas()) {
+        for (int replica : candidates) {
             if (isRunning(replica)) {
                 return new Elected(replica, List.of(replica));
             }

@@ -38,12 +38,16 @@ final class Brokers {
     }
 
     long register(int id, String bootId, Optional<String> rack) {
+        return register(id, bootId, rack, new Uuid(id, 77));
+    }
+
+    long register(int id, String bootId, Optional<String> rack, Uuid directory) {
         return controller
                 .apply(new Command.RegisterBroker(
                         id,
                         new Uuid(id, nextId++),
                         bootId,
-                        List.of(new Uuid(id, 77)),
+                        List.of(directory),
                         List.of(new Endpoint("PLAINTEXT", "localhost", 9092)),
                         rack,
                         MetadataVersion.supported(),

@@ -83,6 +83,14 @@ class ElectionsTest {
     }
 
     @Test
+    void uncleanElectionAvoidsALastLeaderWithAnotherDisk() {
+        brokers.inSync(0, 1);
+        brokers.unfence(1, brokers.register(1, "boot", Optional.empty(), new Uuid(1, 78)));
+        elect(Election.UNCLEAN);
+        assertThat(brokers.shard(0).leader()).isEqualTo(2);
+    }
+
+    @Test
     void recoveryRequiresAnEmptyIsrAndACurrentComparison() {
         brokers.inSync(0, 1);
         brokers.fence(1);

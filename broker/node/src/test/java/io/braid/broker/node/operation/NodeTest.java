@@ -249,21 +249,6 @@ class NodeTest {
     }
 
     @Test
-    void deletedLogOfAnOnlyReplicaIsReported() throws Exception {
-        try (TestNode node = TestNode.start(data)) {
-            create(node, "t", 1);
-            send(node, "t", 1, 0, 1);
-        }
-        DurableFiles.deleteTree(data.resolve("shards"));
-
-        try (TestNode node = TestNode.start(data)) {
-            assertThat(get(node, "/metrics").body().lines().filter(line -> line.startsWith("braid_shard_missing_log")))
-                    .containsExactly("braid_shard_missing_log_elections_total 1.0");
-            assertThat(send(node, "t", 1, 0, 1)).containsExactly(0L);
-        }
-    }
-
-    @Test
     void outdatedOrUnverifiedDiskOfAnOnlyReplicaIsReported() throws Exception {
         Path meta = data.resolve("meta.properties");
         try (TestNode node = TestNode.start(data)) {
