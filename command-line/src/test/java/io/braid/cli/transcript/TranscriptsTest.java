@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>To add a release, copy the latest file in {@code src/test/transcripts}, append {@linkplain Step steps} for the new features,
  * and run this test with {@code -Dbraid.record.VERSION=DIRECTORY}, which names the unpacked release. Never edit recorded output.
- * Describe a deliberate change in the changelog, and add it to {@link #CHANGES}.
+ * Describe a deliberate change in the changelog, and add it to {@link #CHANGES} or {@link #REMOVED}.
  */
 @Timeout(600)
 class TranscriptsTest {
@@ -38,6 +38,9 @@ class TranscriptsTest {
     private static final List<Change> CHANGES = List.of(
             new Change("0.2.0", "(ETag: \"\\d+)\"", "$1@" + ANY_ID + "\""),
             new Change("0.2.0", "^deleted alice$", "{\"user\":\"alice\",\"outcome\":\"deleted\"}"));
+
+    /** The recorded lines that no longer appear, on purpose. */
+    private static final List<String> REMOVED = List.of("braid_transaction_commit_replica_shortfall gauge");
 
     static Stream<String> releases() throws IOException {
         return Pattern.compile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\|")
@@ -76,6 +79,7 @@ class TranscriptsTest {
         CHANGES.stream()
                 .filter(change -> release.matches(change.releases()))
                 .forEach(change -> output.replaceAll(line -> line.replaceAll(change.recorded(), change.current())));
+        output.removeAll(REMOVED);
         return step.withOutput(output);
     }
 

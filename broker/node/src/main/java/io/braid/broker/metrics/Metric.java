@@ -538,11 +538,6 @@ public enum Metric {
             "s",
             "The age of the oldest transaction that this broker coordinates, or 0 if there is none. A"
                     + " transaction lasts until every shard has ended it."),
-    TRANSACTION_SHORTFALL(
-            "braid.transaction.commit.replica.shortfall",
-            Kind.GAUGE,
-            "replicas",
-            "Always 0, because a commit waits for as many in-sync replicas as its records require."),
     TRANSACTION_TIMEOUTS(
             "braid.transactions.timed.out",
             Kind.COUNTER,

@@ -12,7 +12,6 @@ public final class TransactionMetrics implements TransactionEvents {
     private final AtomicLong oldestMs = new AtomicLong();
 
     TransactionMetrics(Meters meters) {
-        meters.gauge(Metric.TRANSACTION_SHORTFALL, () -> 0);
         timeouts = meters.counter(Metric.TRANSACTION_TIMEOUTS);
         meters.gauge(Metric.TRANSACTION_AGE, () -> oldestMs.get() / MS_PER_SECOND);
     }
