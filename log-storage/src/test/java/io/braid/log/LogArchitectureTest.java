@@ -23,6 +23,7 @@ import io.braid.log.disk.LocalFile;
 import io.braid.log.disk.SystemError;
 import io.braid.log.disk.TmpfsMemory;
 import io.braid.log.disk.Uninterrupted;
+import io.braid.log.files.CommitMark;
 import io.braid.log.files.LogFiles;
 import io.braid.log.files.Preallocation;
 import io.braid.log.rows.RowFileWriter;
@@ -60,6 +61,7 @@ class LogArchitectureTest {
                     PagesAhead.class,
                     Preallocation.class,
                     FlushMark.class,
+                    CommitMark.class,
                     RowFileWriter.class,
                     RunFiles.class,
                     LogSnapshot.class,

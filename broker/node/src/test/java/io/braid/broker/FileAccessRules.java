@@ -25,9 +25,9 @@ class FileAccessRules {
             "|",
             // The operating system and Chronicle Queue.
             "NodePlatform|LogDirectory|NativeDriver|CLibrary|SystemError|FileMapping|ChronicleDocuments|SegmentCycle",
-            "TmpfsMemory",
+            "TmpfsMemory|DiskIdentity",
             // Ratis.
-            "Ratis.*|RaftSetup|MetadataFiles|SnapshotStorage",
+            "Ratis.*|RaftSetup|LogCheck|MetadataFiles|SnapshotStorage",
             // The parsers of the configuration.
             "NodeConfig|BitnamiVariables|KafkaVariables|EarlyDefaults|Fallbacks|ShellValues",
             "RemoteStorageKeys|StoreUrl|TlsKeys",

@@ -9,6 +9,10 @@ import io.braid.log.table.PartitionKey;
  * @param at the batch's offsets, size and position, according to the index
  */
 public record DamagedBatch(PartitionKey partition, BatchLocation at) {
+    public long baseOffset() {
+        return at.baseOffset();
+    }
+
     @Override
     public String toString() {
         return partition.topicId() + "-" + partition.partition() + " offsets " + at.baseOffset() + ".."

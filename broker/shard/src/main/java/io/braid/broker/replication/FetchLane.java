@@ -448,7 +448,7 @@ final class FetchLane {
         int bytes = updates.entries().sizeInBytes();
         unappliedBytes += bytes;
         frame.addUser();
-        FetchResult response = FetchResult.of(updates);
+        FetchResult response = ShardUpdates.toResult(updates);
         Consumer<FollowerPosition> next = position -> {
             frame.userDone();
             loop.execute(() -> onApplied(shard, attempt, response, bytes, position, applying));

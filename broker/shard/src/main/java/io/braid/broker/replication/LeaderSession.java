@@ -281,7 +281,7 @@ final class LeaderSession {
 
     private void add(ServedShard shard, FetchResult response) {
         pendingBytes += response.entries().sizeInBytes();
-        pending.add(response.toUpdate(shard.attempt));
+        pending.add(ShardUpdates.of(response, shard.attempt));
     }
 
     private void onCommitsDue() {

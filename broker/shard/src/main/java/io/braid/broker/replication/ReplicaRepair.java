@@ -133,7 +133,7 @@ public final class ReplicaRepair implements Component {
 
     private CompletableFuture<Boolean> patch(int shardId, LogDamage damage, DamagedBatch batch, int donor) {
         PartitionKey key = batch.partition();
-        return ask(donor, shardId, key.topicId(), key.partition(), batch.at().baseOffset())
+        return ask(donor, shardId, key.topicId(), key.partition(), batch.baseOffset())
                 .thenApplyAsync(
                         response -> {
                             try {

@@ -47,7 +47,7 @@ final class TailCopies {
                 0,
                 MAX_BYTES);
         shards.serve(fetch, null, reads, result::complete);
-        return result.thenApply(found -> new ReplicaTailResponse(Optional.of(found.toUpdate(0))));
+        return result.thenApply(found -> new ReplicaTailResponse(Optional.of(ShardUpdates.of(found, 0))));
     }
 
     /** Starts to copy the donor's entries, unless a copy is running. The copy ends when a response changes nothing. */
@@ -67,7 +67,7 @@ final class TailCopies {
                 .thenCompose(response -> {
                     CompletableFuture<FollowerPosition> next = new CompletableFuture<>();
                     shards.apply(
-                            FetchResult.of(
+                            ShardUpdates.toResult(
                                     ((ReplicaTailResponse) response).update().orElseThrow()),
                             next::complete);
                     return next;

@@ -10,7 +10,6 @@ import io.braid.broker.BraidNode;
 import io.braid.broker.NodeStartException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestNode;
-import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

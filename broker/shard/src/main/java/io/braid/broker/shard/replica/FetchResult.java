@@ -1,6 +1,5 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.broker.peer.ShardUpdate;
 import io.braid.log.config.FlushMode;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.table.EpochEndLsn;
@@ -40,37 +39,6 @@ public record FetchResult(
         Objects.requireNonNull(error);
         Objects.requireNonNull(divergence);
         Objects.requireNonNull(entries);
-    }
-
-    public static FetchResult of(ShardUpdate update) {
-        return new FetchResult(
-                update.shardId(),
-                update.error(),
-                update.leaderId(),
-                update.leaderEpoch(),
-                update.commitLsn(),
-                update.startLsn(),
-                update.endLsn(),
-                update.divergence(),
-                new EntryRun(update.firstLsn(), update.endLsn(), update.entries()),
-                update.flush());
-    }
-
-    /** Returns the form that is sent to the follower. */
-    public ShardUpdate toUpdate(int attempt) {
-        return new ShardUpdate(
-                shardId,
-                attempt,
-                error,
-                leaderId,
-                leaderEpoch,
-                commitLsn,
-                startLsn,
-                divergence,
-                entries.firstLsn(),
-                entries.endLsn(),
-                entries.entries(),
-                flush);
     }
 
     /** Returns whether the leader accepted the follower's position, with or without entries. */
