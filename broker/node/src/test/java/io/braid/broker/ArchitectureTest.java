@@ -83,7 +83,7 @@ class ArchitectureTest {
             List.of("write", "read", "catalog"),
             List.of("retention"),
             List.of("compact"),
-            List.of("merge"),
+            List.of("merge", "damage"),
             List.of("recovery", "copy", "archive"),
             List.of("keys", "erase"),
             List.of("inspect", ""),
