@@ -7,6 +7,7 @@ import io.braid.log.config.RewriteConfig;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotFile;
 import io.braid.log.copy.SnapshotInstall;
+import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.FileStep;
 import io.braid.log.entry.EntryBatch;
@@ -18,8 +19,11 @@ import io.braid.log.read.EntryReader;
 import io.braid.log.read.LsnDeletedException;
 import io.braid.log.read.PartitionView;
 import io.braid.log.segment.Segment;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -374,7 +378,7 @@ class RewritingTest {
             try (LogFixture left = new LogFixture(copy, log.config)) {
                 left.corrupted = true;
                 for (int i = 0; i < 3; i++) {
-                    byte[] read = left.readAll(0);
+                    byte[] read = readAroundLoss(left);
                     assertThat(Arrays.copyOf(read, older.length / 2)).isEqualTo(Arrays.copyOf(older, older.length / 2));
                     assertThat(new String(read, StandardCharsets.ISO_8859_1))
                             .contains(new String(newer, StandardCharsets.ISO_8859_1));
@@ -601,5 +605,23 @@ class RewritingTest {
         settle();
         assertThat(log.log.sizeBytes()).isLessThan(20_000);
         assertSame(wanted);
+    }
+
+    /** Reads partition 0, and asserts that exactly one read reports lost offsets. */
+    private static byte[] readAroundLoss(LogFixture log) throws IOException {
+        ByteArrayOutputStream read = new ByteArrayOutputStream();
+        int losses = 0;
+        for (long offset = 0; offset < log.view(0).nextOffset(); ) {
+            try {
+                ByteBuffer batch = log.view(0).readCopy(offset, 1, Long.MAX_VALUE);
+                read.write(batch.array(), 0, batch.limit());
+                offset = BatchHeader.lastOffset(batch, 0) + 1;
+            } catch (CorruptBatchException e) {
+                losses++;
+                offset = e.lastOffset() + 1;
+            }
+        }
+        assertThat(losses).isOne();
+        return read.toByteArray();
     }
 }

@@ -237,15 +237,22 @@ public final class PartitionView implements ReadableRecords {
     private void checkGap(long offset, boolean incomplete, boolean original) throws IOException {
         BatchCursor next = index.from(offset);
         long gapEnd = next.next() ? next.baseOffset() : nextOffset;
-        boolean salvaged =
-                gapEnd < nextOffset && Ordinals.isArchived(next.segment()) && next.sizeBytes() <= MARKER_BYTES;
-        if (gapEnd <= offset || salvaged || (!incomplete && offset < index.compactedEnd())) {
+        if (gapEnd <= offset || mayBeSalvaged(offset) || (!incomplete && offset < index.compactedEnd())) {
             return;
         }
         if (!original || segments.inLogOrder().stream().anyMatch(Segment::isDropped)) {
             throw new SegmentDeletedException("offset " + offset + " may have been deleted after the view was taken");
         }
         throw new CorruptBatchException(offset, gapEnd - 1, "the log has lost their batches");
+    }
+
+    /** Returns whether a gap starts in the archive, where a partial restore has reported and accepted it. */
+    private boolean mayBeSalvaged(long offset) throws IOException {
+        return (segments.archived().lastReplaced() > 0
+                        || !segments.archived().segments().isEmpty())
+                && index.floor(offset)
+                        .map(before -> Ordinals.isArchived(before.segment()))
+                        .orElse(true);
     }
 
     /** Like {@link #read}, but returns at least one batch, in a buffer on the heap. */
