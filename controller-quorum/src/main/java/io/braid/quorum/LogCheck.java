@@ -42,6 +42,10 @@ final class LogCheck {
     static Optional<String> findCorruption(Path directory) throws IOException {
         try {
             new RatisInstallation(RaftDirectory.group(directory)).recover();
+            Path backup = directory.resolve(RaftStateBackup.FILE);
+            if (Files.exists(backup) && RaftStateBackup.read(directory).isEmpty()) {
+                return Optional.of(backup + " is corrupt, so the term, the vote and the voters cannot be verified");
+            }
             LogCheck check = new LogCheck(directory);
             check.verifyLog(check.verifySnapshot());
             return Optional.empty();
@@ -137,7 +141,8 @@ final class LogCheck {
         try (InputStream in = Files.newInputStream(segment)) {
             in.skipNBytes(Files.size(segment) < SEGMENT_HEADER_BYTES ? 0 : SEGMENT_HEADER_BYTES + entriesBytes);
             byte[] rest = in.readAllBytes();
-            return committed.isPresent() && !Arrays.equals(rest, new byte[rest.length]);
+            return Files.exists(directory.resolve(MetadataFiles.END_FILE))
+                    && !Arrays.equals(rest, new byte[rest.length]);
         }
     }
 

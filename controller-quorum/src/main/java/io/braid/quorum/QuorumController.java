@@ -28,6 +28,10 @@ import org.slf4j.LoggerFactory;
  * each is called once, by one thread.
  */
 public final class QuorumController implements AutoCloseable {
+    /** The files in the metadata directory that only a start writes, each with a copy. */
+    public static final List<String> IDENTITY_FILES =
+            List.of(ControllerIdentity.FILE_NAME, ControllerDiscovery.FILE_NAME);
+
     private static final Logger LOG = LoggerFactory.getLogger(QuorumController.class);
     private static final long HAND_OVER_MS = 1_500;
 

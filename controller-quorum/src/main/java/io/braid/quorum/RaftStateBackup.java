@@ -79,9 +79,10 @@ record RaftStateBackup(long term, String votedFor, LogEntryProto voters) {
         try {
             byte[] voters = Base64.getUrlDecoder().decode(read.get().getProperty("voters", ""));
             return Optional.of(new RaftStateBackup(
-                    Long.parseLong(read.get().getProperty("term")),
-                    read.get().getProperty("vote", ""),
-                    LogEntryProto.parseFrom(voters)));
+                            Long.parseLong(read.get().getProperty("term")),
+                            read.get().getProperty("vote", ""),
+                            LogEntryProto.parseFrom(voters)))
+                    .filter(backup -> !peers(backup.voters()).isEmpty()); // a truncated file has no checksum
         } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
             return Optional.empty();
         }

@@ -97,13 +97,14 @@ class CorruptControllerTest {
     void flipsAndTruncationsOfTheLogAndTheSnapshotAreFound() throws Exception {
         int id = quorum.leaderId();
         Path metadata = quorum.directory(id);
-        for (int i = 0; i < 15; i++) {
+        Path snapshots = RaftDirectory.snapshots(metadata);
+        for (int i = 0; !hasTopicFile(snapshots); i++) {
             quorum.createTopics(i, 1);
         }
+        quorum.createTopics(1_000_000, 1);
         TestQuorum.await("no backup of the voters", () -> Files.exists(metadata.resolve(RaftStateBackup.FILE)));
         quorum.stop(id);
         assertThat(LogCheck.findCorruption(metadata)).isEmpty();
-        Path snapshots = RaftDirectory.snapshots(metadata);
         Path segment = file(RaftDirectory.current(metadata), "log_inprogress_");
         List<Path> files = new ArrayList<>(List.of(segment, file(snapshots, "topics-")));
         DurableFiles.list(snapshots).stream()
@@ -136,11 +137,21 @@ class CorruptControllerTest {
                 .contains("127.0.0.1")
                 .doesNotContain("127.0.0.3");
 
+        Path backup = metadata.resolve(RaftStateBackup.FILE);
+        DurableFiles.truncate(backup, Files.readString(backup).indexOf("voters="));
+        assertThat(LogCheck.findCorruption(metadata).orElseThrow()).contains(backup.toString());
+        Files.delete(backup);
+
         // The recorded commit lags after a crash.
         MetadataFiles.writeEnd(metadata, TermIndex.valueOf(1, 0));
         assertThat(LogCheck.findCorruption(metadata)).isEmpty();
         DurableFiles.truncate(segment, Files.size(segment) - 1);
         assertThat(LogCheck.findCorruption(metadata)).contains(segment + " is truncated");
+    }
+
+    private static boolean hasTopicFile(Path snapshots) throws IOException {
+        return DurableFiles.list(snapshots).stream()
+                .anyMatch(file -> file.getFileName().toString().matches("topics-\\w+"));
     }
 
     private void awaitVoter(QuorumController controller) {

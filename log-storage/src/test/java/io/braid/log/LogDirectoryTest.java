@@ -86,8 +86,13 @@ class LogDirectoryTest {
         open().close();
         assertThat(file).hasBinaryContent(intact);
 
-        Files.delete(file);
+        Files.write(file, new byte[0]);
         Files.write(copy, flipped);
+        open().close();
+        assertThat(file).hasBinaryContent(intact);
+
+        Files.delete(file);
+        Files.write(copy, new byte[0]);
         open().close();
         assertThat(Files.readAllBytes(file)).isNotEqualTo(intact).isEqualTo(Files.readAllBytes(copy));
     }

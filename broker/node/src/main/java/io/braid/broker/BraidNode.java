@@ -331,6 +331,7 @@ public final class BraidNode implements AutoCloseable {
         if (controller != null) {
             controller.discardCorruptLog();
         }
+        opened(new IdentityRepair(runtime, directories.keySet(), MetadataStorage.controllerDirectory(config)));
         monitorDisks(List.copyOf(directories.keySet()), metadata, metrics);
         serving = true;
     }

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * Stateless; methods block.
  */
 public final class CopiedProperties {
+    private static final int MAX_CORRECTED_BYTES = 2048;
     private static final Logger LOG = LoggerFactory.getLogger(CopiedProperties.class);
 
     private CopiedProperties() {}
@@ -25,15 +26,37 @@ public final class CopiedProperties {
     public static Optional<Properties> read(Path file) throws IOException {
         String text = text(file);
         String copyText = text(copyOf(file));
-        Optional<Properties> copy = CheckedProperties.parse(copyText)
-                .filter(properties -> CheckedProperties.format(properties).equals(copyText));
+        Optional<Properties> copy = verified(copyText);
         // A truncated file has no checksum, like a file of an early release.
         if (copy.isPresent() && copyText.startsWith(text)) {
             return copy;
         }
-        return CheckedProperties.parse(text)
+        Optional<Properties> read = CheckedProperties.parse(text)
                 .filter(properties -> !properties.getProperty("version", "").isEmpty())
                 .or(() -> copy);
+        read = read.isPresent() ? read : withoutFlippedBit(text);
+        return read.isPresent() ? read : withoutFlippedBit(copyText);
+    }
+
+    /** Returns empty unless the text has a matching checksum. */
+    private static Optional<Properties> verified(String text) throws IOException {
+        return CheckedProperties.parse(text)
+                .filter(properties -> CheckedProperties.format(properties).equals(text));
+    }
+
+    /** Corrects a single flipped bit, which the checksum identifies in a short text. */
+    private static Optional<Properties> withoutFlippedBit(String text) throws IOException {
+        char[] chars = text.toCharArray();
+        for (int bit = 0; chars.length <= MAX_CORRECTED_BYTES && bit < chars.length * Byte.SIZE; bit++) {
+            int at = bit / Byte.SIZE;
+            chars[at] = (char) (text.charAt(at) ^ (1 << (bit % Byte.SIZE)));
+            Optional<Properties> corrected = verified(new String(chars));
+            if (corrected.isPresent()) {
+                return corrected;
+            }
+            chars[at] = text.charAt(at);
+        }
+        return Optional.empty();
     }
 
     /** Writes the copy and then the file, each atomically. */

@@ -150,7 +150,7 @@ class LogDirectoriesTest {
                 .containsExactly(0, 2);
         assertThat(file).hasContent(pinned);
 
-        Files.writeString(file, pinned.replace("0,2", "1,2"));
+        Files.writeString(file, pinned.replace("0,2", "1,1"));
         Files.delete(dir.resolve("a/held-shards.copy"));
         assertThat(List.of(0, 1, 2)).noneMatch(new HeldShards(1, directories)::contains);
     }

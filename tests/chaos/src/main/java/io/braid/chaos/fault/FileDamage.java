@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -21,8 +20,6 @@ import java.util.stream.Stream;
 
 /** Flips bits in the files of a data directory, and truncates them. The node may be running. Used by one thread. */
 public record FileDamage(Path directory, Random random) {
-    /** A node does not start with a corrupt identity or Raft log, and asks for an operator. */
-    private static final Set<String> SPARED = Set.of("meta.properties", "directory.properties", "metadata");
 
     private static final int MAX_SCANNED_BYTES = 16 << 20;
 
@@ -49,8 +46,6 @@ public record FileDamage(Path directory, Random random) {
         Map<String, List<Path>> kinds;
         try (Stream<Path> all = Files.walk(directory)) {
             kinds = all.filter(Files::isRegularFile)
-                    .filter(file -> !SPARED.contains(
-                            directory.relativize(file).getName(0).toString()))
                     .sorted()
                     .collect(Collectors.groupingBy(FileDamage::kind, TreeMap::new, Collectors.toList()));
         }

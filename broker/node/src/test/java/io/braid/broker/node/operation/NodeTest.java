@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.braid.log.disk.DurableFiles;
 import io.braid.broker.BraidNode;
 import io.braid.broker.NodeStartException;
 import io.braid.broker.config.NodeConfig;
@@ -244,6 +245,19 @@ class NodeTest {
             return socket.isConnected();
         } catch (IOException e) {
             return false;
+        }
+    }
+
+    @Test
+    void runningNodeRepairsItsIdentity() throws Exception {
+        try (TestNode node = TestNode.start(data)) {
+            create(node, "t", 1);
+            for (String name : List.of("meta.properties", "directory.properties.copy")) {
+                String intact = Files.readString(data.resolve(name));
+                DurableFiles.truncate(data.resolve(name), 0);
+                Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> Files.readString(data.resolve(name))
+                        .equals(intact));
+            }
         }
     }
 
