@@ -101,9 +101,14 @@ class CorruptControllerTest {
         for (int i = 0; !hasTopicFile(snapshots); i++) {
             quorum.createTopics(i, 1);
         }
-        quorum.createTopics(1_000_000, 1);
-        TestQuorum.await("no backup of the voters", () -> Files.exists(metadata.resolve(RaftStateBackup.FILE)));
+        // Add committed entries that no snapshot covers.
         quorum.stop(id);
+        QuorumNode node = quorum.snapshotEvery(50_000).start(id).node();
+        quorum.createTopics(1_000_000, 1);
+        long version = quorum.leader().node().image().version();
+        TestQuorum.await("the controller lags", () -> node.image().version() >= version);
+        TestQuorum.await("no backup of the voters", () -> Files.exists(metadata.resolve(RaftStateBackup.FILE)));
+        quorum.kill(id);
         assertThat(LogCheck.findCorruption(metadata)).isEmpty();
         Path segment = file(RaftDirectory.current(metadata), "log_inprogress_");
         List<Path> files = new ArrayList<>(List.of(segment, file(snapshots, "topics-")));

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.braid.log.disk.DurableFiles;
 import io.braid.broker.BraidNode;
 import io.braid.broker.NodeStartException;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.node.TestNode;
+import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
