@@ -56,9 +56,10 @@ record LogReplacement(NodeRuntime runtime, int nodeId, Path directory, List<Cont
                 "event=metadata_log_corrupt reason=\"{}\" action=\"waiting for the other controllers to replace it\"",
                 problem.get());
         long deadlineNs = runtime.nowNs() + timeout.toNanos();
-        Optional<Integer> generation;
-        while ((generation = requestGeneration()).isEmpty()) {
+        Optional<Integer> generation = requestGeneration();
+        while (generation.isEmpty()) {
             pause(deadlineNs, problem.get());
+            generation = requestGeneration();
         }
         setAside(generation.get());
         // The new member uses the same port, where it must not receive the requests for the old one.

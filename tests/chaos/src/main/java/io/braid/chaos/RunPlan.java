@@ -62,8 +62,7 @@ record RunPlan(RunOptions options, int nodes, Optional<Path> kafkaHome, Path dir
 
     /** Returns a cluster with default settings, except for those on the command line. */
     BraidMachines defaultBraid() throws IOException {
-        NodeSetup setup = new NodeSetup(BraidNodes.command(), directory, nodes, options.heap, options.settings);
-        return new BraidMachines(setup, BraidMachines.Network.NOTHING, gateways(), 0);
+        return new BraidMachines(setup(new HashMap<>()), BraidMachines.Network.NOTHING, gateways(), 0);
     }
 
     NodeSetup kafkaSetup() {
@@ -93,9 +92,14 @@ record RunPlan(RunOptions options, int nodes, Optional<Path> kafkaHome, Path dir
         if (options.store()) {
             settings.putAll(new SharedStore(directory).create());
         }
+        return new BraidMachines(setup(settings), cuttable, gateways(), smallDiskMib);
+    }
+
+    /** Restores the default of {@code flush}, which the launcher of the benchmarks overrides. */
+    private NodeSetup setup(Map<String, String> settings) throws IOException {
+        settings.put("flush", "group");
         settings.putAll(options.settings);
-        NodeSetup setup = new NodeSetup(BraidNodes.command(), directory, nodes, options.heap, settings);
-        return new BraidMachines(setup, cuttable, gateways(), smallDiskMib);
+        return new NodeSetup(BraidNodes.command(), directory, nodes, options.heap, settings);
     }
 
     private BraidMachines.Gateways gateways() {

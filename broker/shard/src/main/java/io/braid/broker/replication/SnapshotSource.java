@@ -63,7 +63,6 @@ final class SnapshotSource implements AutoCloseable {
     /** Pins a shard's files and lists them. The follower has already been validated. */
     void open(RequestContext context, ShardImage shard) {
         ReplicaSnapshotRequest request = (ReplicaSnapshotRequest) context.body();
-        int brokerId = request.follower().brokerId();
         var unused = logs.snapshot(request.shardId(), replacesReplica(shard)).whenComplete((snapshot, failure) -> {
             if (failure == null) {
                 read(context, () -> opened(request, shard, snapshot), ReplicaSnapshotResponse::failed);
