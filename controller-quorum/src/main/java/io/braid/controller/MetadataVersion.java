@@ -200,7 +200,7 @@ public final class MetadataVersion {
     /** From this level on, an automatic unclean election needs the consent of all topics in its shard, instead of its pool. */
     public static final short UNCLEAN_TOPICS = 17;
 
-    /** From this level on, replicas repair damaged logs from each other. */
+    /** Brokers that support this level repair damaged logs from each other, even before the cluster has reached it. */
     public static final short REPAIR = 17;
 
     /** The latest level that this release supports. */

@@ -1,5 +1,6 @@
 package io.braid.protocol;
 
+import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
 import io.braid.protocol.stream.LeaderEpochTag;
@@ -140,6 +141,7 @@ public class FrameReadable implements Readable {
         if ((tag == AppendCondition.TAG && size == Long.BYTES)
                 || tag == AppendCondition.EPOCH_TAG
                 || tag == KeyCondition.TAG
+                || tag == CorruptionTag.TAG
                 || tag == DeletionCondition.TAG
                 || tag == KeyPlacementTag.TAG
                 || tag == StreamStatus.TAG

@@ -35,7 +35,7 @@ final class RecoveryRole implements Component {
         LongAdder unverified = node.metrics().unverifiedLogs();
         node.metrics().bind(Metric.MISSING_LOG_ELECTIONS, () -> recovery.missingLogElections() + unverified.sum());
         node.metrics().bind(Metric.REPLICAS_REFUSING, () -> shards.refusing().size());
-        node.metrics().bind(Metric.REPLICAS_DAMAGED, () -> shards.damaged().size());
+        node.metrics().bind(Metric.REPLICAS_DAMAGED, () -> repair.unrepaired().size());
     }
 
     @Override
@@ -54,9 +54,12 @@ final class RecoveryRole implements Component {
         List<HealthIssue> refusals = shards.refusing().stream()
                 .map(id -> ReplicaIssues.refusing(node.id(), id))
                 .toList();
-        List<HealthIssue> damage = shards.damaged().entrySet().stream()
+        List<HealthIssue> damage = repair.unrepaired().entrySet().stream()
                 .map(log -> ReplicaIssues.damaged(
-                        node.id(), log.getKey(), log.getValue().describe()))
+                        node.id(),
+                        log.getKey(),
+                        log.getValue().describe(),
+                        node.metadata().image()))
                 .toList();
         return Stream.of(recovery.issues(), SimilarIssues.first(refusals), SimilarIssues.first(damage))
                 .flatMap(List::stream)

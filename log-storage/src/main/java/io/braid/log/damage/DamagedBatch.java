@@ -13,6 +13,10 @@ public record DamagedBatch(PartitionKey partition, BatchLocation at) {
         return at.baseOffset();
     }
 
+    public long lastOffset() {
+        return at.lastOffset();
+    }
+
     @Override
     public String toString() {
         return partition.topicId() + "-" + partition.partition() + " offsets " + at.baseOffset() + ".."

@@ -2,22 +2,38 @@ package io.braid.broker.metrics;
 
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.HealthIssue;
+import io.braid.image.ClusterImage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
 
 /** Describes the problems of a broker's replicas. Pure. */
 public final class ReplicaIssues {
+    private static final Pattern STORED_PARTITION = Pattern.compile("([\\w-]{22})-(\\d+)(?= offsets)");
+
     private ReplicaIssues() {}
 
-    public static HealthIssue damaged(int brokerId, int shardId, String damage) {
+    /** @param damage names partitions as the log stores them */
+    public static HealthIssue damaged(int brokerId, int shardId, String damage, ClusterImage image) {
+        String named = STORED_PARTITION
+                .matcher(damage)
+                .replaceAll(found -> Matcher.quoteReplacement(image.topic(Uuid.fromString(found.group(1)))
+                        .map(topic -> "topic " + topic.name() + " partition "
+                                + topic.relocations().partitionOf(Integer.parseInt(found.group(2))))
+                        .orElse("a deleted topic")));
+        boolean replicated = image.shard(shardId)
+                .filter(shard -> shard.replicas().size() > 1)
+                .isPresent();
         return Alert.LOG_DAMAGED.issue(
-                "shard " + shardId,
-                "the log on broker " + brokerId + " is corrupt and has not been repaired: " + damage,
-                "start the brokers that have the other replicas, from which it repairs itself; without an intact replica,"
-                        + " restore the records from a backup");
+                "shard " + shardId + " on broker " + brokerId,
+                "the log is corrupt and has not been repaired: " + named,
+                (replicated ? "start the brokers that have the other replicas; if none is intact, " : "")
+                        + "restore the records with braid topics restore, or give them up with braid topics trim");
     }
 
     public static HealthIssue refusing(int brokerId, int shardId) {
         return Alert.LEADER_LACKS_RECORDS.issue(
-                "shard " + shardId,
+                "shard " + shardId + " on broker " + brokerId,
                 "broker " + brokerId
                         + " has committed records that the leader lacks, so it keeps its log and does not follow",
                 "compare the logs with braid shards replicas " + shardId + ", and choose one with braid shards elect "

@@ -166,7 +166,9 @@ class HealthChecksTest {
             case "BraidCoordinatorNotLoaded" -> meters.gauge(Metric.COORDINATOR_UNLOADED, () -> 1);
             case "BraidOffsetsDiskLow" -> use(Metric.OFFSETS_DISK, 81, Metric.OFFSETS_DISK_LIMIT);
             case "BraidLogDamaged" ->
-                reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.damaged(2, 0, "f"))));
+                reports.put(
+                        2,
+                        new DescribeHealthResponse(0, List.of(ReplicaIssues.damaged(2, 0, "f", controller.image()))));
             case "BraidLeaderLacksRecords" ->
                 reports.put(2, new DescribeHealthResponse(0, List.of(ReplicaIssues.refusing(2, 0))));
             case "BraidFilesRunOut" -> {

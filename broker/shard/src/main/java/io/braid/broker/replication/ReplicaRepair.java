@@ -12,6 +12,7 @@ import io.braid.broker.shard.replica.LogComparison;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.log.SharedLog;
 import io.braid.log.damage.DamagedBatch;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.table.PartitionKey;
@@ -51,6 +52,7 @@ public final class ReplicaRepair implements Component {
     private final Executor disk;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<Integer> replacing = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> harmless = ConcurrentHashMap.newKeySet();
 
     /** @param disk runs the reads and writes of batches */
     public ReplicaRepair(int self, MetadataSource metadata, Shards shards, PeerCalls peers, Executor disk) {
@@ -99,14 +101,13 @@ public final class ReplicaRepair implements Component {
         ClusterImage image = metadata.image();
         Map<Integer, LogDamage> damaged = shards.replication().damaged();
         replacing.stream().filter(id -> !damaged.containsKey(id)).forEach(id -> replace(id, false));
+        harmless.retainAll(damaged.keySet());
         damaged.forEach((id, damage) -> {
             ShardImage shard = image.shard(id).orElse(null);
-            if (shard != null
-                    && shard.replicas().contains(self)
-                    && image.metadataVersion() >= MetadataVersion.REPAIR
-                    && inFlight.add(id)) {
+            if (shard != null && shard.replicas().contains(self) && inFlight.add(id)) {
                 List<Integer> others = shard.replicas().stream()
-                        .filter(broker -> broker != self && LogComparison.isRunning(image, broker))
+                        .filter(broker ->
+                                broker != self && LogComparison.isRunning(image, broker) && repairs(image, broker))
                         .toList();
                 var unused = patchAll(id, damage, others)
                         .thenCompose(patched -> damage.needsCopy() || !patched
@@ -116,9 +117,36 @@ public final class ReplicaRepair implements Component {
                                 ? shards.quiesce(List.of(id), QUIESCE_MS).thenApply(quiet -> true)
                                 : CompletableFuture.completedFuture(wanted))
                         .thenAccept(wanted -> replace(id, wanted))
+                        .thenCompose(done -> shards.inspect(id, ReplicaRepair::hasOnlyDeletedDamage))
+                        .thenApply(deleted -> deleted.orElse(false) ? harmless.add(id) : harmless.remove(id))
                         .whenComplete((done, failure) -> inFlight.remove(id));
             }
         });
+    }
+
+    static boolean repairs(ClusterImage image, int brokerId) {
+        return image.broker(brokerId).stream()
+                .flatMap(broker -> broker.features().stream())
+                .anyMatch(
+                        range -> range.name().equals(MetadataVersion.FEATURE) && range.max() >= MetadataVersion.REPAIR);
+    }
+
+    /** Returns the damaged logs, except for those whose corrupt records have all been deleted. */
+    public Map<Integer, LogDamage> unrepaired() {
+        Map<Integer, LogDamage> damaged = shards.replication().damaged();
+        damaged.keySet().removeAll(harmless);
+        return damaged;
+    }
+
+    private static boolean hasOnlyDeletedDamage(SharedLog log) {
+        List<DamagedBatch> batches = log.damage().batches(BATCHES_PER_ATTEMPT);
+        return !log.damage().needsCopy()
+                && batches.size() < BATCHES_PER_ATTEMPT
+                && batches.stream().allMatch(batch -> {
+                    PartitionKey key = batch.partition();
+                    int row = log.partitions().find(key.idMsb(), key.idLsb(), key.partition());
+                    return row < 0 || batch.lastOffset() < log.partitions().logStartOffset(row);
+                });
     }
 
     /** Returns false if no replica could provide one of the batches. */

@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,17 +99,38 @@ class ReplicaRepairTest {
         cluster.stop(intact);
         corrupt(leader, 7);
         corrupt(intact % 3 + 1, 7);
-        TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
-
-        Waits.await("the error")
-                .until(() -> http.get("/v1/topics/t/records/0/7").text().contains("CORRUPT_MESSAGE"));
-        Waits.await("the alert")
-                .untilAsserted(
-                        () -> assertThat(http.get("/v1/health").text()).contains("BraidLogDamaged", "offsets 7..7"));
-        assertThat(http.get("/v1/topics/t/records/0/8").text()).contains(VALUES.get(8));
+        for (int node : List.of(leader, intact % 3 + 1)) {
+            TestHttpClient http = new TestHttpClient(cluster.node(node).adminAddress());
+            Waits.await("the error")
+                    .until(() -> http.get("/v1/topics/t/records/0/7").text().contains("offsets 7..7"));
+            Waits.await("the alert")
+                    .untilAsserted(() -> assertThat(http.get("/v1/overview").text())
+                            .contains("BraidLogDamaged", "topic t partition 0 offsets 7..7"));
+            Waits.await("the next record")
+                    .until(() -> http.get("/v1/topics/t/records/0/8").text().contains(VALUES.get(8)));
+        }
 
         cluster.start(intact);
         awaitAllRecords();
+    }
+
+    @Test
+    void healthRecoversWhenTheCorruptRecordsAreDeleted() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            corrupt(node, 7);
+        }
+        TestHttpClient http = new TestHttpClient(cluster.node(1).adminAddress());
+        Waits.await("the error")
+                .until(() -> http.get("/v1/topics/t/records/0/7").text().contains("offsets 7..7"));
+        Waits.await("the alert").until(() -> http.get("/v1/overview").text().contains("BraidLogDamaged"));
+
+        cluster.admin()
+                .deleteRecords(Map.of(new TopicPartition("t", 0), RecordsToDelete.beforeOffset(8)))
+                .all()
+                .get();
+
+        Waits.await("the end of the alert")
+                .until(() -> !http.get("/v1/overview").text().contains("BraidLogDamaged"));
     }
 
     private void awaitAllRecords() {
