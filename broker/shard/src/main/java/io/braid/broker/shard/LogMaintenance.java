@@ -11,6 +11,9 @@ final class LogMaintenance extends ShardComponent {
     /** The number of inline batches after which the shard thread polls without waiting for its timer. */
     private static final int BATCHES_PER_POLL = 1024;
 
+    /** The time for which a new leader that is alone in the ISR keeps its entries for the running followers. */
+    private static final long REJOIN_MS = 30_000;
+
     private final AtomicInteger jobs = new AtomicInteger(); // Running and queued jobs.
 
     /** Whether writes wait for a flush, whose next step must then start without waiting for a timer. */
@@ -25,7 +28,11 @@ final class LogMaintenance extends ShardComponent {
     /** Submits the due work to the background executor. */
     void poll(long nowMs) {
         batchesSincePoll = 0;
-        log.rewriteBelow(replica.rewriteBelowLsn());
+        // Followers that fall behind rewritten entries need a copy of the log, which a damaged leader cannot give them.
+        if (!replica.awaitsFollowers(Long.MIN_VALUE)
+                || !(replica.awaitsFollowers(nowMs - REJOIN_MS) || log.damage().isDamaged())) {
+            log.rewriteBelow(replica.rewriteBelowLsn());
+        }
         Optional<Runnable> job = log.pollMaintenance(nowMs);
         boolean behind = log.isFlushBehind();
         if (behind != urgent) {

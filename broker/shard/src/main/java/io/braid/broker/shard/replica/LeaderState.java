@@ -21,6 +21,7 @@ final class LeaderState {
 
     private final ReplicaConfig config;
     private final long epochStartLsn;
+    private final long electedMs;
     private final InSyncSet inSync;
     private final TreeMap<Integer, FollowerProgress> followers = new TreeMap<>();
     private ShardAssignment assignment;
@@ -39,6 +40,7 @@ final class LeaderState {
         this.config = config;
         this.assignment = assignment;
         this.epochStartLsn = epochStartLsn;
+        this.electedMs = nowMs;
         this.inSync = new InSyncSet(assignment.version(), assignment.inSync());
         trackReplicas(nowMs);
     }
@@ -107,6 +109,14 @@ final class LeaderState {
     boolean alone() {
         int[] union = inSync.union();
         return union.length == 0 || (union.length == 1 && union[0] == config.brokerId());
+    }
+
+    /** Returns whether this leader is alone in the ISR although other replicas are running, and was elected after a time. */
+    boolean awaitsFollowers(long electedAfterMs) {
+        return alone()
+                && electedMs > electedAfterMs
+                && assignment.replicas().stream()
+                        .anyMatch(one -> one.unfenced() && one.brokerId() != config.brokerId());
     }
 
     /** Returns the replicas that must have an entry before it is committed. The array is replaced when they change. */

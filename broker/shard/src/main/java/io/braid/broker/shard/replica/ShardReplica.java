@@ -644,6 +644,11 @@ public final class ShardReplica {
         return leader == null ? commit.commitLsn() : Math.min(commit.commitLsn(), leader.safeLsn(store.nextLsn()));
     }
 
+    /** See {@link LeaderState#awaitsFollowers}. */
+    public boolean awaitsFollowers(long electedAfterMs) {
+        return leader != null && leader.awaitsFollowers(electedAfterMs);
+    }
+
     /** Records a follower's position. A fetch that {@link #respond} rejects, or that diverges, is ignored. */
     public void onFetch(ReplicaFetch fetch, long nowMs) {
         if (leader != null && responder.matches(leader, assignment, fetch)) {
