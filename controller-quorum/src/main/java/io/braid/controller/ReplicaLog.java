@@ -9,9 +9,16 @@ import java.util.List;
  * @param epochs the latest leader epochs in the log, newest first
  * @param hasGap whether entries are missing before the end of the log; without epochs, the entire log is missing
  * @param loss what the replica may have held beyond this log
+ * @param removedEndLsn the end of the committed entries in files that were removed or replaced, or 0
  */
 public record ReplicaLog(
-        int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap, Loss loss) {
+        int brokerId,
+        long brokerEpoch,
+        int shardVersion,
+        List<Epoch> epochs,
+        boolean hasGap,
+        Loss loss,
+        long removedEndLsn) {
     /** The maximum number of epochs that a replica reports. */
     public static final int MAX_EPOCHS = 1024;
 
@@ -20,7 +27,7 @@ public record ReplicaLog(
     }
 
     public ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap) {
-        this(brokerId, brokerEpoch, shardVersion, epochs, hasGap, Loss.NONE);
+        this(brokerId, brokerEpoch, shardVersion, epochs, hasGap, Loss.NONE, 0);
     }
 
     /** The evidence that a replica has acknowledged more than its log holds. */
@@ -42,9 +49,9 @@ public record ReplicaLog(
         return epochs.isEmpty() ? new Epoch(-1, 0) : epochs.get(0);
     }
 
-    public ReplicaLog with(Loss evidence) {
+    public ReplicaLog with(Loss evidence, long removedEnd) {
         boolean missing = evidence == Loss.DIRECTORY && epochs.isEmpty();
-        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, epochs, hasGap || missing, evidence);
+        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, epochs, hasGap || missing, evidence, removedEnd);
     }
 
     /** Returns whether the replica's real log may be in a directory that its broker has started without. */

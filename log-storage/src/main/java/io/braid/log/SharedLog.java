@@ -102,6 +102,7 @@ public final class SharedLog implements AutoCloseable {
     private long firstPollMs = Long.MAX_VALUE;
     private long confirmedLsn; // The commit LSN that the replica has reported since the log was opened.
     private boolean deleted;
+    private boolean lacksFiles;
 
     /**
      * Recovers the log.
@@ -370,6 +371,11 @@ public final class SharedLog implements AutoCloseable {
         return deleted || nextLsn() < commitMark.lsn();
     }
 
+    /** Returns whether files with committed entries were removed or replaced by older ones, so that they may still exist elsewhere. */
+    public boolean lacksFiles() {
+        return lacksFiles && lacksCommittedEntries();
+    }
+
     /** Durably forgets the entries that the log lacks, because the shard has continued. Blocks only if there are any. */
     public void acceptLoss() throws IOException {
         commitMark.lower(nextLsn());
@@ -469,8 +475,13 @@ public final class SharedLog implements AutoCloseable {
         return maintenance.next(nowMs).or(compaction.changes()::poll).or(() -> commitMark.poll(safeLsn(), nowMs));
     }
 
+    /** Omits the last epochs if they have only their first entry. A leader that stops last commits those alone. */
     private long safeLsn() {
-        return Math.min(confirmedLsn, flushedLsn());
+        long lsn = Math.min(confirmedLsn, flushedLsn());
+        for (int i = tables.epochs.size() - 1; i >= 0 && tables.epochs.startLsn(i) >= lsn - 1; i--) {
+            lsn = Math.min(lsn, tables.epochs.startLsn(i));
+        }
+        return lsn;
     }
 
     /** Like {@link #pollMaintenance}, but only for preallocation and flushing. Takes constant time. */
@@ -695,14 +706,14 @@ public final class SharedLog implements AutoCloseable {
 
     private Optional<LostEntries> missingEntries(long nextLsn) {
         deleted &= nextLsn == 0;
+        lacksFiles = deleted || nextLsn < commitMark.lsn();
         if (deleted) {
             return Optional.of(new LostEntries(0, 0, "the shard's directory was deleted"));
         }
-        if (nextLsn >= commitMark.lsn()) {
+        if (!lacksFiles) {
             return Optional.empty();
         }
         String reason = "the log ends before its committed entries, so files were deleted or replaced by older ones";
-        context.onCorruption(nextLsn, commitMark.lsn(), context.files().directory(), 0, reason);
         return Optional.of(new LostEntries(nextLsn, nextLsn, reason));
     }
 

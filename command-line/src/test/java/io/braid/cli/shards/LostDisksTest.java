@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node 1 is the last in-sync replica of the only shard, and returns without some of its files. */
 @Timeout(180)
@@ -154,6 +156,41 @@ class LostDisksTest {
         assertEverythingIsReplicated(3);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void shardWaitsIfItsNewestFilesWereReplacedByAnOlderCopy(int nodes) throws Exception {
+        start(nodes);
+        cluster.stop(1);
+        Files.createDirectory(data.resolve("old"));
+        try (Stream<Path> files = Files.list(shardDirectory())) {
+            for (Path file : files.toList()) {
+                Files.copy(file, data.resolve("old").resolve(file.getFileName()));
+            }
+        }
+        cluster.start(1);
+        cluster.awaitInSync("t", nodes);
+        if (nodes == 3) {
+            cluster.stop(2);
+        }
+        produce();
+        if (nodes == 3) {
+            cluster.stop(3);
+            DurableFiles.deleteTree(cluster.data(3).resolve("shards/" + shard));
+        }
+        cluster.stop(1);
+        Files.move(shardDirectory(), data.resolve("new"));
+        Files.move(data.resolve("old"), shardDirectory());
+
+        cluster.startAll();
+        awaitHealth("the shard's files were deleted or replaced on brokers [1]");
+
+        cluster.stop(1);
+        DurableFiles.deleteTree(shardDirectory());
+        Files.move(data.resolve("new"), shardDirectory());
+        cluster.start(1);
+        assertEverythingIsReplicated(nodes);
+    }
+
     @Test
     void onlyReplicaWaitsForItsDeletedFiles() throws Exception {
         start(1);
@@ -161,7 +198,7 @@ class LostDisksTest {
         Files.move(shardDirectory(), data.resolve("files"));
         for (int restart = 0; restart < 2; restart++) {
             cluster.start(1);
-            awaitHealth("the shard's files were deleted on brokers [1]");
+            awaitHealth("the shard's files were deleted or replaced on brokers [1]");
             cluster.stop(1);
         }
 

@@ -15,7 +15,6 @@ import io.braid.broker.peer.ReplicaTailResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.replica.LogComparison;
-import io.braid.controller.MetadataVersion;
 import io.braid.controller.ReplicaLog;
 import io.braid.controller.UncleanElections;
 import io.braid.image.ClusterImage;
@@ -84,8 +83,10 @@ public final class ShardRecovery implements Component {
         }
         return metadata.runtime()
                 .completeOnTimeout(shards.describeLog(request.shardId()), Optional.empty(), TIMEOUT.toMillis())
-                .thenApply(log ->
-                        new ReplicaLogResponse(log, log.map(ReplicaLog::loss).orElse(ReplicaLog.Loss.NONE)));
+                .thenApply(log -> new ReplicaLogResponse(
+                        log,
+                        log.map(ReplicaLog::loss).orElse(ReplicaLog.Loss.NONE),
+                        log.map(ReplicaLog::removedEndLsn).orElse(0L)));
     }
 
     /** Starts the periodic check. Call once the broker is serving. */
@@ -154,7 +155,7 @@ public final class ShardRecovery implements Component {
                 ? describe(request)
                 : peers.send(brokerId, ReplicationApis.REPLICA_LOG, request, TIMEOUT)
                         .thenApply(ReplicaLogResponse.class::cast);
-        return response.thenApply(one -> one.log().map(log -> log.with(one.loss())))
+        return response.thenApply(one -> one.log().map(log -> log.with(one.loss(), one.removedEndLsn())))
                 .exceptionally(failure -> Optional.empty());
     }
 
@@ -183,7 +184,8 @@ public final class ShardRecovery implements Component {
             }
         }
         ClusterImage image = metadata.image();
-        if (outcome.transfer().isPresent() && image.metadataVersion() >= MetadataVersion.REPAIR) {
+        if (outcome.transfer().isPresent()
+                && shard.replicas().stream().allMatch(id -> ReplicaRepair.repairs(image, id))) {
             LogComparison.Transfer transfer = outcome.transfer().get();
             return query(
                     transfer.receiverId(), new ReplicaLogRequest(image.clusterId(), shard.id(), transfer.donorId()));

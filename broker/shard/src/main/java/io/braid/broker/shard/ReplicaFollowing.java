@@ -61,7 +61,8 @@ final class ReplicaFollowing extends ShardComponent {
     Optional<ReplicaLog> describeLog() {
         return host.offline()
                 ? Optional.empty()
-                : replica.describeLog(hasGap()).map(described -> described.with(loss()));
+                : replica.describeLog(hasGap())
+                        .map(described -> described.with(loss(), log.lacksFiles() ? log.markedCommitLsn() : 0));
     }
 
     private ReplicaLog.Loss loss() {

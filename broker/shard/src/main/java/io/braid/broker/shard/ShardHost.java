@@ -139,7 +139,7 @@ final class ShardHost {
         this.withdrawal = new InSyncWithdrawal(
                 context.config().brokerId(),
                 log.lostEntries().isPresent(),
-                log.lacksCommittedEntries() && log.nextLsn() == 0);
+                log.lacksFiles() || (log.lacksCommittedEntries() && log.nextLsn() == 0));
         this.inSync = new InSyncChanges(this, withdrawal);
         this.maintenance = new LogMaintenance(this);
         this.archive = new ShardArchiving(this);

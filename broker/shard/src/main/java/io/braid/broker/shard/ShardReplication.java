@@ -98,7 +98,7 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
         return shards.query(shardId, host -> host.following()
                 .describeLog()
                 .map(log -> assigned.lacksDirectoryOf(shardId, log.epochs().isEmpty())
-                        ? log.with(ReplicaLog.Loss.DIRECTORY)
+                        ? log.with(ReplicaLog.Loss.DIRECTORY, 0)
                         : log));
     }
 

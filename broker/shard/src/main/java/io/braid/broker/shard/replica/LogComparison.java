@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  *       the older branch, and then lost its own epoch in a power failure. The shard then waits for an operator.
  *   <li>A log with a gap cannot lead. If it is the newest, the best log without a gap first copies its last entries.
  *   <li>A missing log directory may be an unmounted disk. The shard waits for it, unless the last ISR member's log is whole.
- *   <li>If the only records were deleted, only an operator can let the shard continue empty.
+ *   <li>If files with the only copy of committed entries were removed, only an operator can let the shard continue.
  *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
  *       disks, which the metadata does not keep.
  * </ul>
@@ -89,10 +89,15 @@ public final class LogComparison {
                     "brokers " + unmounted + " have started without the log directory of the shard, which may hold"
                             + " acknowledged records; mount that disk or add it to log.dirs, and restart the broker");
         }
-        List<Integer> emptied = brokers(logs, log -> log.loss() == ReplicaLog.Loss.CERTAIN);
-        if (best.epochs().isEmpty() && !emptied.isEmpty()) {
-            return waiting("the shard's files were deleted on brokers " + emptied
-                    + ", and no other replica has records;" + " stop the broker and put the files back");
+        // The commit LSN of another replica may belong to a branch that a forced election has discarded.
+        List<Integer> emptied = brokers(
+                logs,
+                log -> (best.epochs().isEmpty() && log.loss() == ReplicaLog.Loss.CERTAIN)
+                        || (log.brokerId() == shard.lastKnownLeader()
+                                && log.removedEndLsn() > best.end().endLsn()));
+        if (!emptied.isEmpty()) {
+            return waiting("the shard's files were deleted or replaced on brokers " + emptied
+                    + ", and no other replica has all their records; stop the broker and put the files back");
         }
         // A leader has all entries committed before its epoch, so only a later leader can have committed a divergent
         // tail. That leader's own epoch may have been lost from every log. The current epoch has no leader.

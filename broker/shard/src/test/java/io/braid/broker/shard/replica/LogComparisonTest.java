@@ -23,7 +23,7 @@ class LogComparisonTest {
                 "the leader kept most     | 5:30      | 5:20      | 5:10      | 1",
                 "the leader lost its tail | 5:10      | 5:20      | 5:30      | 3",
                 "replaced disk            | empty     | 3:10      | 5:30 3:20 | 3",
-                "deleted shard            | empty CERTAIN | 3:10  | 5:30 3:20 | 3",
+                "deleted shard            | empty CERTAIN had30 | 3:10  | 5:30 3:20 | 3",
                 "a follower's disk is gone | 5:30     | empty DIRECTORY | 5:20 | 1",
                 "lost unflushed first entry | empty POSSIBLE | empty | empty  | 2",
                 "equal logs               | 5:30      | 5:30      | 5:30      | 2",
@@ -52,7 +52,8 @@ class LogComparisonTest {
                 "2:10 DIRECTORY  | 5:30 | 5:30 | brokers [1] have started without",
                 "5:20 POSSIBLE | empty DIRECTORY | 5:20 | brokers [2] have started without",
                 "empty CERTAIN | 5:20 | 3:10 DIRECTORY | brokers [3] have started without",
-                "empty CERTAIN | empty | empty | files were deleted on brokers [1]",
+                "empty CERTAIN | empty | empty | files were deleted or replaced on brokers [1]",
+                "empty CERTAIN had30 | 5:29 | 5:10 | files were deleted or replaced on brokers [1]",
                 "2:25      | 3:30 2:20 | 2:10 | the logs diverge",
                 "2:20      | 3:30 2:20 | 2:25 | the logs diverge",
                 "3:25 2:20 gap | 3:30 2:20 | 2:28 | the logs diverge",
@@ -106,9 +107,11 @@ class LogComparisonTest {
                         description.contains("old") ? 8 : 9,
                         epochs,
                         description.contains("gap"))
-                .with(Stream.of(ReplicaLog.Loss.values())
-                        .filter(loss -> description.contains(loss.name()))
-                        .findAny()
-                        .orElse(ReplicaLog.Loss.NONE));
+                .with(
+                        Stream.of(ReplicaLog.Loss.values())
+                                .filter(loss -> description.contains(loss.name()))
+                                .findAny()
+                                .orElse(ReplicaLog.Loss.NONE),
+                        description.contains("had30") ? 30 : 0);
     }
 }
