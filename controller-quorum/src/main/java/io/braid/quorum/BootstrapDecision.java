@@ -84,7 +84,7 @@ record BootstrapDecision(Kind kind, Optional<ControllerImage> join, List<Voter> 
         boolean again = claimed.isPresent() && claimed.getAsInt() == me.get().generation();
         return me.get().joined() && !again
                 ? rejected("controller " + nodeId + " is a member of cluster " + cluster
-                        + ", but its metadata directory is empty; if its disk is lost, run: braid quorum replace "
+                        + ", but its metadata directory is empty; mount its disk, or if its disk is lost, run: braid quorum replace "
                         + nodeId)
                 : new BootstrapDecision(Kind.JOIN, me, votersWith(me.get(), newest.info()), "");
     }

@@ -26,9 +26,8 @@ final class Compatibility {
     private static final Pattern RANDOM = Pattern.compile(String.join(
             "|",
             "[\\w-]{22}\\.\\w+\\.(none|\\d+\\.\\w{8})\\b", // a key's version, which has a topic id and a time
-            "(?<=^|[=@]|\\d{19}_)(?=[\\w-]*[A-Z])(?=[\\w-]*[a-z0-9])[\\w-]{21}[AQgw](?=_0{7}|[^\\w-]|$)" // a topic or
-                                                                                                         // cluster id
-                    + "(~[\\d:,]+)?", // and the leader epochs that follow it in a cursor
+            // A topic or cluster id, and the leader epochs that follow it in a cursor.
+            "(?<=^|[=@]|\\d{19}_)(?=[\\w-]*[A-Z])(?=[\\w-]*[a-z0-9])[\\w-]{21}[AQgw](?=_0{7}|[^\\w-]|$)(~[\\d:,]+)?",
             "\\b\\d{13}\\b|\\d{4}-?\\d\\d-?\\d\\dT[\\d:.]+Z", // a time
             "(?<=127\\.0\\.0\\.1:)\\d+"));
 

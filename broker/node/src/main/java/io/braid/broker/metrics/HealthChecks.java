@@ -301,7 +301,7 @@ public final class HealthChecks {
                 report(
                         Alert.ELECTED_WITHOUT_LOG,
                         "a shard continued although the log of its last in-sync replica was offline, missing or unverified, so it may lack acknowledged records",
-                        "find the shard with event=unclean_election, recovery_election or sole_replica_unverified, and restore missing records from a backup");
+                        "find the shard with event=unclean_election, recovery_election or sole_replica_unverified; by default, a power failure can only have lost records with acks=0 or acks=1");
             }
             if (increase(Metric.TAIL_LOST, HOUR_MS) > 0) {
                 report(
