@@ -64,6 +64,16 @@ final class Accidents {
         while (bucket.hasLost(key) && isRepairable(key)) {
             Thread.sleep(1_000);
         }
+        putBack(key);
+    }
+
+    void putAllBack() throws StoreException {
+        for (String key : List.copyOf(bucket.damaged.keySet())) {
+            putBack(key);
+        }
+    }
+
+    private void putBack(String key) throws StoreException {
         byte[] original = bucket.damaged.remove(key);
         if (original != null && !key.contains("/pins/")) {
             world.log("put back " + key);

@@ -24,6 +24,11 @@ public final class ArchiveBugs {
 
     public static final List<Bug> ALL = List.of(
             bug(
+                    "outdated-log-replaced-unverified",
+                    "a snapshot replaces a log whose records the store may have lost",
+                    ARCHIVE + "LogArchive.mayReplace",
+                    call -> true),
+            bug(
                     "sweep-without-all-replicas",
                     "a leader deletes objects while a replica is out of sync",
                     "broker.shard.ShardArchiving$Role.allInSync",

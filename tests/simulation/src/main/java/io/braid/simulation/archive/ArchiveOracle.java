@@ -53,6 +53,9 @@ final class ArchiveOracle extends Actor implements FaultyStore.Observer {
     /** For each sweeper, the LSN of the last catalog entry when it first left an unneeded object in the store. */
     private final Map<Object, Map<String, Long>> condemnedLsns = new HashMap<>();
 
+    /** The objects that were damaged when a broker first wanted to delete or replace a log, so that its check must find them. */
+    private final Map<ArchiveReplica, Set<String>> damagedBefore = new HashMap<>();
+
     ArchiveOracle(Cluster cluster, Bucket bucket) {
         super(cluster);
         this.bucket = bucket;
@@ -64,6 +67,35 @@ final class ArchiveOracle extends Actor implements FaultyStore.Observer {
         cluster.probes.around("log.archive.Sweeper.sweep", this::sweep);
         cluster.probes.around("log.merge.ArchiveMerge.keeps", this::keeps);
         cluster.probes.around("log.remote.RemoteObject.keep", this::keepBlocks);
+        for (String method : List.of("ShardReplication.mayReplace", "AssignedShards.drop")) {
+            cluster.probes.before("broker.shard." + method, (machine, call, result) -> replicaIn(machine, call)
+                    .ifPresent(replica -> damagedBefore.putIfAbsent(replica, Set.copyOf(bucket.damaged.keySet()))));
+        }
+        for (String method : List.of("AssignedShards.replaceLog", "AssignedShards.deleteLog")) {
+            cluster.probes.before("broker.shard." + method, (machine, call, result) -> replicaIn(machine, call)
+                    .ifPresent(this::onLogDeleted));
+        }
+    }
+
+    /** Returns the caller's replica of the shard that the first argument of a call names. */
+    private Optional<ArchiveReplica> replicaIn(Machine machine, Probes.Call call) {
+        int shard = call.arguments()[0] instanceof ShardImage image ? image.id() : call.argument(Integer.class);
+        return replicas.values().stream()
+                .filter(replica ->
+                        replica.machine() == machine && replica.keys().shard() == shard)
+                .findFirst();
+    }
+
+    private void onLogDeleted(ArchiveReplica replica) {
+        for (String key : bucket.damaged.keySet()) {
+            world.check(
+                    !key.endsWith(".segment")
+                            || !damagedBefore.getOrDefault(replica, Set.of()).contains(key)
+                            || !replica.canRepair(key)
+                            || replicasOf(key).stream().anyMatch(other -> other != replica && !needs(other, key)),
+                    LAST_COPY,
+                    () -> replica + " is deleted, although it could repair " + key);
+        }
     }
 
     /** Returns the assigned replicas of the shard that owns a key. */

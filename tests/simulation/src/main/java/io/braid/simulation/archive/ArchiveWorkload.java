@@ -131,6 +131,13 @@ public final class ArchiveWorkload extends Actor implements Workload {
     }
 
     @Override
+    public void abandon() throws Exception {
+        heal();
+        store.endOutages();
+        accidents.putAllBack();
+    }
+
+    @Override
     public void verify() throws Exception {
         orphans.addAll(archives.orphans());
         accidents.awaitRepairs();

@@ -57,6 +57,10 @@ final class FaultyStore extends Actor implements ObjectStore {
         faulty = enabled;
     }
 
+    void endOutages() {
+        outages.clear();
+    }
+
     void outage(SeededRandom choices) throws InterruptedException {
         Predicate<Machine> affected =
                 choices.oneIn(2) ? cluster.machines::contains : choices.pick(cluster.machines)::equals;

@@ -1,5 +1,6 @@
 package io.braid.simulation.cluster;
 
+import io.braid.client.consumer.UnreadableRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** A workload, client or oracle that belongs to one cluster. */
@@ -16,6 +17,8 @@ public abstract class Actor {
     protected void pollDespiteCorruption(Runnable poll) {
         try {
             poll.run();
+        } catch (UnreadableRecordException e) {
+            world.check(false, "a broker serves no corrupt batch", e::toString);
         } catch (CorruptRecordException e) {
             world.check(cluster.recordsCorrupted, "a consumer reports only real corruption", e::toString);
             world.log("poll failed: " + e);

@@ -41,8 +41,10 @@ public final class Cluster {
     /** The machines that a fault currently affects or has reserved. */
     public final List<Machine> struck = new ArrayList<>();
 
-    /** Decides which faults may destroy data. The default permits none. */
-    public Copies copies = (machine, loss) -> false;
+    /** Whether an operator directs a fault step by step, which no other fault may disturb. */
+    public boolean directed;
+
+    public Copies copies = new Copies() {};
 
     /** The settings of every node. In a value, {@code {ip}} and {@code {host}} stand for the node's address and name. */
     public final Map<String, String> settings = new TreeMap<>();
@@ -54,7 +56,7 @@ public final class Cluster {
     /** Returns the store's objects by key, for oracles. */
     public Supplier<Map<String, byte[]>> objects = Map::of;
 
-    /** Whether a fault has ever corrupted the records in a sealed segment. */
+    /** Whether a fault has ever corrupted records. */
     public boolean recordsCorrupted;
 
     private Admin admin;
@@ -64,7 +66,7 @@ public final class Cluster {
     public Cluster(World world, String name, int size) {
         this.world = world;
         this.name = name;
-        ledger = new Ledger(world.kernel::fail, world.timeline);
+        ledger = new Ledger(world::fail, world.timeline);
         SeededRandom random = world.random(name);
         quorum = new ModelGroup(random.split(), () -> world.timeline.nowUs() * 1000, (from, to) -> machine(from)
                 .reaches(machine(to)));
@@ -135,6 +137,11 @@ public final class Cluster {
     public void awaitMetadata(long version) throws Exception {
         world.await("all brokers to apply metadata version " + version, () -> machines.stream()
                 .allMatch(machine -> machine.isServing() && machine.image().version() >= version));
+    }
+
+    /** Returns whether the nodes fsync a write before they acknowledge it. */
+    public boolean fsyncs() {
+        return !"replicated".equals(settings.get("flush"));
     }
 
     public Machine machine(int id) {

@@ -17,11 +17,14 @@ import io.braid.simulation.disk.SimMemory;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.net.Host;
 import java.nio.file.FileSystem;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** A host with a clock and a disk, which runs a shipped node and restarts it after a fatal error, like a service manager. */
 public final class Machine {
@@ -34,9 +37,6 @@ public final class Machine {
 
     /** The shards whose flushed data a fault has corrupted, here or on the source of their copy. */
     public final Set<Integer> corruptShards = new TreeSet<>();
-
-    /** Whether the operator relies on the replicas here despite {@link #corruptShards}, which never forgets a repaired fault. */
-    public boolean trusted;
 
     /** Runs when the disk kills the process in the middle of a change. */
     public Runnable onKilledDuringChange = () -> {};
@@ -102,7 +102,7 @@ public final class Machine {
         }
         if (failure.isPresent()) {
             world.log("exits: " + failure.get());
-            world.check(disk.hasFailed() || disk.wasFull(), "only a faulty disk stops a node", failure::get);
+            world.checkAlways(disk.hasFailed() || disk.wasFull(), "only a faulty disk stops a node", failure::get);
             world.tally.count("nodes exited with an error");
             exit();
         } else {
@@ -149,17 +149,12 @@ public final class Machine {
             kill();
         }
         world.await(this + " to stop", () -> !stopping.isAlive());
+        kill(); // The end of a power failure may have started the node again.
     }
 
-    /**
-     * Loses a part of the writes since the last fsync. Peers notice only silence. If that could destroy a last copy,
-     * the node is only killed.
-     */
+    /** Loses a part of the writes since the last fsync. Peers notice only silence. */
     public void losePower() {
-        if (!cluster.copies.admit(this, Copies.Loss.UNFLUSHED)) {
-            kill();
-            return;
-        }
+        cluster.copies.onCacheLost(this);
         host.powerOff();
         kill();
         disk.losePower();
@@ -168,11 +163,40 @@ public final class Machine {
 
     /** Like {@link #losePower} for a volume that is remounted without a reboot, and keeps a percentage of the writes. */
     public void loseCache(int percent) {
-        boolean admitted = cluster.copies.admit(this, Copies.Loss.UNFLUSHED);
+        cluster.copies.onCacheLost(this);
         kill();
-        if (admitted) {
-            disk.loseCache(percent);
+        disk.loseCache(percent);
+    }
+
+    /** Ends the faults of the host, the disk and the process, and waits until the node serves. */
+    public void repair() throws Exception {
+        host.delay(0);
+        process.resume();
+        process.starve("", 0);
+        onKilledDuringChange = () -> {};
+        repairDisk();
+        world.await(this + " to serve", () -> {
+            start(); // The node may have been shutting down.
+            return isServing();
+        });
+    }
+
+    /** Ends the faults of the disk, and starts the node. A directory that has failed stays offline until its node restarts. */
+    public void repairDisk() throws Exception {
+        disk.useLatency(access -> {});
+        disk.heal();
+        if (disk.hasFailed()) {
+            stop();
         }
+        start();
+    }
+
+    /** Returns the log directories as another program sees them. */
+    public List<Path> logDirectories() {
+        Path root = disk.inspect();
+        return Stream.of(cluster.settings.get("log.dirs").split(",", -1))
+                .map(root::resolve)
+                .toList();
     }
 
     /** Returns the current or last process. */

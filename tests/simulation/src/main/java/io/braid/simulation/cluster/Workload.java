@@ -15,6 +15,12 @@ public interface Workload {
     /** Ends this workload's faults. The actions have returned, and the clients keep writing for a moment. */
     default void heal() throws Exception {}
 
+    /**
+     * Ends the faults of this workload's actions, which were killed after a {@linkplain World#onDataLost loss}. The run repairs the
+     * machines and the network, and calls none of the other methods again.
+     */
+    default void abandon() throws Exception {}
+
     /** Makes this workload's last changes, and waits for its background work. The writers have finished; see {@link World#stopWriting}. */
     default void drain() throws Exception {}
 

@@ -35,6 +35,10 @@ public final class World {
     public final Tally tally = new Tally();
     public final Kernel kernel;
     public final Network network;
+
+    /** Runs on the thread that finds a loss. */
+    public Runnable onDataLost = () -> {};
+
     private final Trace trace;
     private final long seed;
     private final Set<String> features;
@@ -42,6 +46,7 @@ public final class World {
     private final List<Writer> writers = new ArrayList<>();
 
     private boolean writing = true;
+    private boolean dataLost;
     private long faults;
     private int activeFaults;
     private long lastFaultMs;
@@ -115,6 +120,13 @@ public final class World {
         lastFaultMs = nowMs();
     }
 
+    /** Forgets the running faults, whose threads were killed. */
+    public void abandonFaults() {
+        network.repair();
+        activeFaults = 0;
+        lastFaultMs = nowMs();
+    }
+
     /** Returns the time that has passed since {@code startMs} and since the end of the last fault. */
     public long quietMsSince(long startMs) {
         return activeFaults > 0 ? 0 : nowMs() - Math.max(startMs, lastFaultMs);
@@ -127,8 +139,33 @@ public final class World {
         }
     }
 
-    /** Ends the run unless an invariant holds. Unlike a thrown {@link Violation}, this also works in callbacks and probes. */
+    /** Reports that faults have destroyed every copy of an entry that clients rely on. */
+    public void onDataLost() {
+        dataLost = true;
+        onDataLost.run();
+    }
+
+    public boolean isDataLost() {
+        return dataLost;
+    }
+
+    /** Ends the run, unless lost data can explain the violation. */
+    void fail(Violation violation) {
+        if (!dataLost) {
+            kernel.fail(violation);
+        }
+    }
+
+    /**
+     * Ends the run unless an invariant holds, or lost data can explain that it does not. Unlike a thrown {@link Violation}, this also
+     * works in callbacks and probes.
+     */
     public void check(boolean holds, String invariant, Supplier<String> detail) {
+        checkAlways(holds || dataLost, invariant, detail);
+    }
+
+    /** Like {@link #check}, for an invariant that also holds after {@link #onDataLost}. */
+    public void checkAlways(boolean holds, String invariant, Supplier<String> detail) {
         if (!holds && SimProcess.isCallerAlive()) {
             kernel.fail(new Violation(invariant, detail.get()));
         }

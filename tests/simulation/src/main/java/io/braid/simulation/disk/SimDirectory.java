@@ -61,12 +61,12 @@ final class SimDirectory implements Inode {
         return List.copyOf(cached.keySet());
     }
 
-    void forEachFile(String path, BiConsumer<String, byte[]> visitor) {
+    void forEachFile(String path, BiConsumer<String, SimFile> visitor) {
         cached.forEach((name, child) -> {
             if (child instanceof SimDirectory directory) {
                 directory.forEachFile(path + "/" + name, visitor);
             } else {
-                visitor.accept(path + "/" + name, ((SimFile) child).writtenPages());
+                visitor.accept(path + "/" + name, (SimFile) child);
             }
         });
     }

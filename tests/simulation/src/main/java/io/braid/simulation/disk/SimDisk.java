@@ -3,7 +3,10 @@ package io.braid.simulation.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -12,6 +15,9 @@ import java.util.random.RandomGenerator;
  * operation only in the callback of {@link #useLatency}.
  */
 public final class SimDisk {
+    /** The directory that holds the files of a volume while it is not mounted. */
+    public static final String UNMOUNTED = "/unmounted";
+
     private static final long UNLIMITED = 1L << 40;
     private static final int[] SURVIVAL_PERCENTS = {0, 30, 60, 90, 98};
 
@@ -49,7 +55,7 @@ public final class SimDisk {
         void before(Access access) throws InterruptedException;
     }
 
-    final SimDirectory root = new SimDirectory();
+    final SimDirectory root;
     private final RandomGenerator random;
     private final Consumer<String> trace;
     private SimFileSystem mounted;
@@ -66,6 +72,11 @@ public final class SimDisk {
 
     /** Creates an empty disk, which describes each change to {@code trace}. */
     public SimDisk(RandomGenerator random, Consumer<String> trace) {
+        this(new SimDirectory(), random, trace);
+    }
+
+    private SimDisk(SimDirectory root, RandomGenerator random, Consumer<String> trace) {
+        this.root = root;
         this.random = random;
         this.trace = trace;
     }
@@ -80,9 +91,18 @@ public final class SimDisk {
         return mounted.getPath("/");
     }
 
-    /** Visits the path and the written pages of every file, without faults, delays or a mount. */
+    /** Returns the root directory for another program, which suffers no faults and does not disturb the process. */
+    public Path inspect() {
+        return new SimDisk(root, random, trace).mount();
+    }
+
+    /** Visits the path and the written pages of every file that is not {@link #UNMOUNTED}, without faults, delays or a mount. */
     public void forEachFile(BiConsumer<String, byte[]> visitor) {
-        root.forEachFile("", visitor);
+        root.forEachFile("", (path, file) -> {
+            if (!path.startsWith(UNMOUNTED)) {
+                visitor.accept(path, file.writtenPages());
+            }
+        });
     }
 
     /** Returns false if the process has died. */
@@ -97,6 +117,11 @@ public final class SimDisk {
     /** Returns whether the current process has received an I/O error. */
     public boolean hasFailed() {
         return failed;
+    }
+
+    /** Records that another program has deleted files of the current process, which then receives I/O errors. */
+    public void onFilesDeleted() {
+        failed |= isMounted();
     }
 
     /** Returns whether a change of the current process has failed for lack of space. */
@@ -172,10 +197,21 @@ public final class SimDisk {
         readFault = null;
     }
 
-    /** Flips one bit of a file without any error, so that all later reads return corrupt data. */
-    public void corrupt(Path file) throws IOException {
-        long position = mounted.provider().file(file).corrupt(random);
-        trace.accept("corrupt " + file + " at " + position);
+    /**
+     * Flips one bit of a file without any error, both on the disk and in the page cache.
+     *
+     * @return tests whether the disk still has the corrupt byte
+     */
+    public BooleanSupplier corrupt(Path path) throws IOException {
+        SimFile file = ((SimPath) path).files().provider().file(path);
+        long position = file.corrupt(random);
+        trace.accept("corrupt " + path + " at " + position);
+        int corrupt = file.byteAt(position);
+        return () -> {
+            List<SimFile> files = new ArrayList<>();
+            root.forEachFile("", (name, each) -> files.add(each));
+            return position >= 0 && files.contains(file) && file.byteAt(position) == corrupt;
+        };
     }
 
     long capacityBytes() {

@@ -82,6 +82,13 @@ final class SimFile implements Inode {
         return (int) (end - position);
     }
 
+    /** Returns the unsigned byte at a position, or -1 outside the file. */
+    int byteAt(long position) {
+        return position < 0 || position >= size
+                ? -1
+                : contents(cached, (int) (position / PAGE_BYTES))[(int) (position % PAGE_BYTES)] & 0xff;
+    }
+
     void write(ByteBuffer source, long position) {
         allocate(position, source.remaining());
         for (long at = position; source.hasRemaining(); ) {

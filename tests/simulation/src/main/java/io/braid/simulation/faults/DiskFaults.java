@@ -10,7 +10,6 @@ import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.disk.SimDisk;
@@ -23,19 +22,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Slow, full, failing, corrupt and replaced disks. The operator repairs each as the manual describes. */
+/** Slow, full, failing, corrupt and replaced disks. The operator only restarts a node whose disk has failed. */
 public final class DiskFaults extends Actor implements Workload {
     /** The threads that read data which a node verifies and can obtain again. Consumers verify their own reads. */
     private static final Pattern VERIFIED_READERS = Pattern.compile("braid-(state|replica)-reader.*");
 
-    private static final long CLEAN_COPY_WAIT_MS = 15_000;
-
-    private final List<String> directories;
-
     public DiskFaults(Cluster cluster) {
         super(cluster);
-        directories = world.random("disks").oneIn(3) ? List.of("/data", "/data2") : List.of("/data");
-        cluster.set("log.dirs=" + String.join(",", directories));
+        cluster.set("log.dirs=" + (world.random("disks").oneIn(3) ? "/data,/data2" : "/data"));
         cluster.set("slow.disk.threshold.ms=" + world.random("slow disks").pick(List.of(50, 100, 200)));
     }
 
@@ -49,30 +43,27 @@ public final class DiskFaults extends Actor implements Workload {
                 outages.overlapping("failing disk", 15, (machine, random) -> {
                     machine.disk.strikeAfter(
                             random.below(60), random.pick(List.of(SimDisk.Fault.FAIL, SimDisk.Fault.FAIL_ONCE)));
-                    return () -> repair(machine);
+                    return machine::repairDisk;
                 }),
                 outages.overlapping("failed fsync", 15, (machine, random) -> {
                     machine.disk.strikeAfter(random.below(60), SimDisk.Fault.FAIL_FSYNC);
-                    return () -> repair(machine);
+                    return machine::repairDisk;
                 }),
                 outages.overlapping("kill during a change", 15, DiskFaults::killDuringChange),
-                outages.overlapping("faulty reads", 10, unlessLastCopy(this::disturbReads)),
-                outages.overlapping("corrupt files", 10, unlessLastCopy(this::corruptDerivedFiles)),
-                outages.overlapping("lose flushed entries", 20, unlessLastCopy(this::loseFlushedEntries)),
-                outages.overlapping("replace a disk", 10, unlessLastCopy(this::replace)),
-                outages.exclusive("corrupt sealed records", 6, this::corruptSealedRecords));
+                outages.overlapping("faulty reads", 10, whileDown(this::disturbReads)),
+                outages.overlapping("corrupt files", 10, whileDown(this::corruptDerivedFiles)),
+                outages.overlapping("lose flushed entries", 20, whileDown(this::loseFlushedEntries)),
+                outages.overlapping("replace a disk", 10, whileDown(this::replace)));
     }
 
-    /** Strikes a node that has stopped in either way, because a running node could become the last copy meanwhile. */
-    private Outages.Fault unlessLastCopy(Outages.Fault fault) {
+    /** Strikes a node that has stopped or was killed. */
+    private static Outages.Fault whileDown(Outages.Fault fault) {
         return (machine, random) -> {
             if (random.oneIn(3)) {
                 machine.stop();
             }
             machine.kill();
-            return cluster.copies.admit(machine, Copies.Loss.EVERYTHING)
-                    ? fault.strike(machine, random)
-                    : machine::start;
+            return fault.strike(machine, random);
         };
     }
 
@@ -89,7 +80,7 @@ public final class DiskFaults extends Actor implements Workload {
                 Thread.sleep(random.between(1, maxMs));
             }
         });
-        return () -> repair(machine);
+        return machine::repairDisk;
     }
 
     /** Blocks every fsync, or every access, until the repair. */
@@ -103,7 +94,7 @@ public final class DiskFaults extends Actor implements Workload {
         });
         return () -> {
             hangs.set(false);
-            repair(machine);
+            machine.repairDisk();
         };
     }
 
@@ -129,11 +120,11 @@ public final class DiskFaults extends Actor implements Workload {
         if (machine.isServing() && random.oneIn(2)) {
             machine.stop();
         }
-        return () -> repair(machine);
+        return machine::repairDisk;
     }
 
     private SimProcess.Task disturbReads(Machine machine, SeededRandom random) {
-        cluster.image().shards().forEach(shard -> machine.corruptShards.add(shard.id()));
+        cluster.image().shards().forEach(shard -> onDamaged(machine, shard.id()));
         machine.start();
         SimDisk.ReadFault fault = random.oneIn(3) ? SimDisk.ReadFault.FAIL : SimDisk.ReadFault.CORRUPT;
         machine.disk.useLatency(access -> {
@@ -141,17 +132,7 @@ public final class DiskFaults extends Actor implements Workload {
                     VERIFIED_READERS.matcher(Thread.currentThread().getName()).matches() && random.oneIn(3);
             machine.disk.strikeAfterReads(0, strikes ? fault : null);
         });
-        return () -> repair(machine);
-    }
-
-    /** Ends the fault. A directory that has failed stays offline until its node restarts. */
-    private static void repair(Machine machine) throws Exception {
-        machine.disk.useLatency(access -> {});
-        machine.disk.heal();
-        if (machine.disk.hasFailed()) {
-            machine.stop();
-        }
-        machine.start();
+        return machine::repairDisk;
     }
 
     /** Flips bits in files that the node can rebuild from its log or copy from a leader. */
@@ -168,7 +149,12 @@ public final class DiskFaults extends Actor implements Workload {
     private void corrupt(Machine machine, Path file) throws IOException {
         world.log("corrupt " + file);
         machine.disk.corrupt(file);
-        machine.corruptShards.add(shardOf(file));
+        onDamaged(machine, shardOf(file));
+    }
+
+    private void onDamaged(Machine machine, int shard) {
+        machine.corruptShards.add(shard);
+        cluster.copies.onDamaged(machine, shard);
     }
 
     /** Cuts each active segment before its flushed position, like a disk that ignores fsync. */
@@ -180,59 +166,19 @@ public final class DiskFaults extends Actor implements Workload {
                 long size = random.between(0, LogPosition.position(mark) - EntryHeader.SIZE);
                 world.log("cut " + file + " to " + size + " of " + LogPosition.position(mark) + " flushed bytes");
                 DurableFiles.truncate(file, size);
-                machine.corruptShards.add(shardOf(file));
+                onDamaged(machine, shardOf(file));
             }
         }
         Outages.recover(machine, random, 2);
         return machine::start;
     }
 
-    /** Empties a log directory. A controller keeps its metadata, as if that had a separate disk. */
+    /** Empties a log directory. */
     private SimProcess.Task replace(Machine machine, SeededRandom random) throws IOException {
-        empty(machine.disk.mount().resolve(random.pick(directories)));
+        Path directory = random.pick(machine.logDirectories());
+        DataFaults.shardsIn(directory).forEach(shard -> cluster.copies.onDeleted(machine, shardOf(shard)));
+        DataFaults.empty(directory);
         return machine::start;
-    }
-
-    private static void empty(Path directory) throws IOException {
-        for (Path child : DurableFiles.list(directory)) {
-            if (!child.getFileName().toString().equals("metadata")) {
-                DurableFiles.deleteTree(child);
-            }
-        }
-        DurableFiles.force(directory);
-    }
-
-    /** Flips a bit in sealed segments. No reader may receive a corrupt record until the operator replaces the disks. */
-    private SimProcess.Task corruptSealedRecords(Machine machine, SeededRandom random) throws Exception {
-        machine.stop();
-        if (!cluster.copies.admit(machine, Copies.Loss.EVERYTHING)) {
-            return machine::start;
-        }
-        for (Path file : find(machine.disk.mount(), ".*\\.log")) {
-            if (random.oneIn(3)) {
-                cluster.recordsCorrupted = true;
-                corrupt(machine, file);
-            }
-        }
-        machine.start();
-        Thread.sleep(random.between(500, 4_000));
-        return () -> {
-            long trustMs = world.nowMs() + CLEAN_COPY_WAIT_MS;
-            world.await("other copies of the shards of " + machine, () -> {
-                machine.start();
-                // A move may have removed the only replica that no fault has ever touched.
-                cluster.machines.forEach(other -> other.trusted = other != machine && world.nowMs() > trustMs);
-                return cluster.copies.admit(machine, Copies.Loss.EVERYTHING);
-            });
-            cluster.machines.forEach(other -> other.trusted = false);
-            machine.kill();
-            Path root = machine.disk.mount();
-            for (String directory : directories) {
-                empty(root.resolve(directory));
-            }
-            machine.corruptShards.clear();
-            machine.start();
-        };
     }
 
     /** Returns the id of the shard that a file belongs to. */

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Faults that a cluster must survive without losing a record. Each ends by itself. */
+/** Faults of processes, the network and the power supply. Each ends by itself. */
 public final class MachineFaults extends Actor implements Workload {
     private static final List<String> THREADS = List.of(
             "braid-shard",
@@ -69,6 +69,7 @@ public final class MachineFaults extends Actor implements Workload {
                 outages.overlapping("volume loses its cache", 10, this::loseCache),
                 outages.overlapping("power loss during a change", 10, MachineFaults::losePowerDuringChange),
                 outages.overlapping("power loss during a catch-up", 6, this::losePowerDuringCatchUp),
+                new Action("power failure of the cluster", 5, this::cutAllPower),
                 new Action("silent name server", 4, this::silenceNames),
                 new Action("force a Raft election", 6, random -> {
                     world.onFault("force a Raft election");
@@ -112,28 +113,49 @@ public final class MachineFaults extends Actor implements Workload {
     }
 
     private SimProcess.Task losePower(Machine machine, SeededRandom random) {
-        return cutPower(withOthers(machine, random.oneIn(4)), machine, random);
+        return cutPower(List.of(machine), machine, random);
+    }
+
+    /** Also strikes the machines that have other faults, unless an operator directs those. */
+    private void cutAllPower(SeededRandom random) throws Exception {
+        if (cluster.directed) {
+            world.tally.count("faults omitted");
+            return;
+        }
+        world.duringFault("power failure of the cluster", () -> {
+            List<Machine> running =
+                    cluster.machines.stream().filter(Machine::isAlive).toList();
+            List<Machine> reserved = Outages.reserveOthers(cluster);
+            cutPower(cluster.machines, random);
+            Thread.sleep(random.between(10, 1_200));
+            for (Machine machine : running) {
+                machine.start();
+                Thread.sleep(random.oneIn(3) ? random.between(1, 2_000) : 0);
+            }
+            reserved.forEach(cluster.struck::remove);
+        });
     }
 
     /** Returns the machine and, on request, all machines without a fault, which it reserves. */
     private List<Machine> withOthers(Machine machine, boolean others) {
         List<Machine> victims = new ArrayList<>(List.of(machine));
-        for (Machine other : cluster.machines) {
-            if (others && !cluster.struck.contains(other)) {
-                cluster.struck.add(other);
-                victims.add(other);
-            }
+        if (others) {
+            victims.addAll(Outages.reserveOthers(cluster));
         }
         return victims;
     }
 
     private SimProcess.Task cutPower(List<Machine> victims, Machine first, SeededRandom random) {
+        cutPower(victims, random);
+        return () -> restart(victims, first);
+    }
+
+    private static void cutPower(List<Machine> victims, SeededRandom random) {
         if (!random.oneIn(3)) {
             // A silent connection stalls a client for 30 s, which doubles the length of the run.
             victims.forEach(each -> each.host.resetConnections(1));
         }
         victims.forEach(Machine::losePower);
-        return () -> restart(victims, first);
     }
 
     private void restart(List<Machine> victims, Machine first) {

@@ -16,7 +16,7 @@ public final class Outages extends Actor {
 
     private final int maxStruck;
 
-    /** Starts a fault, and returns its repair. A fault that destroys data must first consult {@link Cluster#copies}. */
+    /** Starts a fault, and returns its repair. A fault that destroys data must report that to {@link Cluster#copies}. */
     public interface Fault {
         SimProcess.Task strike(Machine machine, SeededRandom random) throws Exception;
     }
@@ -46,6 +46,34 @@ public final class Outages extends Actor {
         });
     }
 
+    /**
+     * Returns a fault that strikes a node that has stopped after the others. That node was probably the last member of its ISRs, and may
+     * have committed entries alone.
+     */
+    Action lastToStop(String name, int weight, Fault fault) {
+        return overlapping(name, weight, (machine, random) -> {
+            List<Machine> others = reserveOthers(cluster);
+            for (Machine other : others) {
+                other.stop();
+            }
+            Thread.sleep(random.between(0, 1_000));
+            machine.stop();
+            SimProcess.Task repair = fault.strike(machine, random);
+            others.forEach(Machine::start);
+            others.forEach(cluster.struck::remove);
+            return repair;
+        });
+    }
+
+    /** Reserves and returns all machines without a fault. */
+    static List<Machine> reserveOthers(Cluster cluster) {
+        List<Machine> others = cluster.machines.stream()
+                .filter(other -> !cluster.struck.contains(other))
+                .toList();
+        cluster.struck.addAll(others);
+        return others;
+    }
+
     /** Returns a fault that an operator directs step by step. It strikes alone, and only while all replicas are in sync. */
     public Action exclusive(String name, int weight, Fault fault) {
         return new Action(name, weight, random -> {
@@ -56,7 +84,9 @@ public final class Outages extends Actor {
             cluster.struck.addAll(cluster.machines);
             Machine machine = random.pick(cluster.machines);
             if (awaitRedundancy(machine)) {
+                cluster.directed = true;
                 run(name, fault, machine, random);
+                cluster.directed = false;
                 cluster.awaitServing();
             } else {
                 world.tally.count("faults omitted");

@@ -110,6 +110,11 @@ public final class Ledger {
         check(write.offset < 0, "a rejected record is not stored", write::toString);
     }
 
+    /** Excuses the write with this value, because faults have destroyed every copy of it. */
+    public void onDestroyed(String value) {
+        writes.stream().filter(write -> write.value.equals(value)).forEach(write -> write.destroyed = true);
+    }
+
     /** Returns the write with this value. */
     public Write find(String value) {
         Write write = writes.get(Integer.parseInt(value, 0, value.indexOf(':'), 10));
@@ -133,6 +138,8 @@ public final class Ledger {
         for (Write write : writes) {
             if (write.isOwed()) {
                 tally.count(Tally.CHECKED);
+            } else if (write.offset >= 0 && write.destroyed) {
+                tally.count(Tally.EXCUSED + "every copy destroyed");
             } else if (write.offset >= 0 && write.decision.get() != Write.Decision.ABORTED) {
                 boolean trimmed = write.offset < write.topic.maxLogStart(write.partition);
                 boolean committed = write.decision.get() == Write.Decision.COMMITTED;

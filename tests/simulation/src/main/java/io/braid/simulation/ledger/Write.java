@@ -34,6 +34,7 @@ public final class Write {
 
     long offset = -1;
     boolean rejected;
+    boolean destroyed;
 
     Write(int id, TopicHistory topic, int partition, String writer, String key, int padding, long sentMs) {
         this.id = id;
@@ -69,7 +70,7 @@ public final class Write {
 
     /** Returns whether every reader must receive this record. */
     public boolean isOwed() {
-        return offset >= 0 && decision.get() == Decision.COMMITTED && !topic.mayDelete(this);
+        return offset >= 0 && decision.get() == Decision.COMMITTED && !destroyed && !topic.mayDelete(this);
     }
 
     public ProducerRecord<String, String> toBraid() {

@@ -48,6 +48,12 @@ public final class Network implements NameServer {
         return () -> cuts.remove(dropped);
     }
 
+    /** Ends all cuts and the silence of the name server. */
+    public void repair() {
+        cuts.clear();
+        silentNameServers = 0;
+    }
+
     public boolean reaches(Host from, Host to) {
         for (BiPredicate<Host, Host> cut : cuts) {
             if (from != to && cut.test(from, to)) {

@@ -43,7 +43,7 @@ final class MetadataOracle extends Actor {
                 (machine, call, result) -> checkEqual(machine, call.argument(ClusterImage.class)));
         probes.before("broker.metadata.MetadataHandler.frame", (machine, call, result) -> {
             ClusterImage served = Probes.read(call.arguments()[3], "image", ClusterImage.class);
-            world.check(
+            world.checkAlways(
                     !machine.isServing() || served.version() >= machine.image().version(),
                     "metadata is never behind",
                     () -> machine + " responds with " + served + " after " + machine.image());
@@ -56,7 +56,7 @@ final class MetadataOracle extends Actor {
     }
 
     private void checkEqual(Machine machine, ClusterImage image) {
-        world.check(
+        world.checkAlways(
                 image.equals(images.get(image.version())),
                 "images converge",
                 () -> machine + " has a different " + image);
@@ -80,17 +80,17 @@ final class MetadataOracle extends Actor {
     }
 
     private void checkShard(ShardImage shard, ClusterImage image) {
-        world.check(
+        world.checkAlways(
                 shard.replicas().containsAll(shard.isr())
                         && Set.copyOf(shard.isr()).size() == shard.isr().size(),
                 "ISRs are valid",
                 shard::toString);
-        world.check(
+        world.checkAlways(
                 shard.leader() == ShardImage.NO_LEADER
                         || (shard.isr().contains(shard.leader()) && LogComparison.isRunning(image, shard.leader())),
                 "leaders are unfenced and in sync",
                 shard::toString);
-        world.check(
+        world.checkAlways(
                 Set.copyOf(shard.target()).size()
                                 == image.pool(shard.poolId()).orElseThrow().replicationFactor()
                         && shard.target().containsAll(shard.adding())
@@ -102,11 +102,11 @@ final class MetadataOracle extends Actor {
     private void checkChange(ShardImage old, ShardImage shard, Command cause) {
         Supplier<String> change = () -> shard + " after " + old;
         boolean elected = shard.leader() != old.leader();
-        world.check(shard.version() > old.version(), "shard versions increase", change);
-        world.check(
+        world.checkAlways(shard.version() > old.version(), "shard versions increase", change);
+        world.checkAlways(
                 shard.leaderEpoch() >= old.leaderEpoch() + (elected ? 1 : 0), "at most one leader per epoch", change);
         // A removed replica deletes its log, so its earlier fetches must not count if it returns.
-        world.check(
+        world.checkAlways(
                 shard.replicas().containsAll(old.replicas()) || shard.leaderEpoch() > old.leaderEpoch(),
                 "removing a replica ends the epoch",
                 change);
@@ -114,8 +114,11 @@ final class MetadataOracle extends Actor {
         boolean verified = cause instanceof Command.AlterShard
                 || cause instanceof Command.AlterShards
                 || cause instanceof Command.RecoverShard;
-        if (!verified && !old.isr().containsAll(shard.isr())) {
-            world.check(
+        if (cause instanceof Command.ElectReplica) {
+            world.tally.count("elections that needed an operator");
+            shards.apply(shard.id()).onForcedElection(shard);
+        } else if (!verified && !old.isr().containsAll(shard.isr())) {
+            world.checkAlways(
                     cause instanceof Command.ElectLeaders request && request.election() == Command.Election.UNCLEAN,
                     "elections are clean",
                     change);
@@ -123,7 +126,7 @@ final class MetadataOracle extends Actor {
         }
         if (!shard.replicas().containsAll(old.settledReplicas())) {
             world.tally.count("shards moved");
-            world.check(
+            world.checkAlways(
                     shard.replicas().stream()
                             .allMatch(id -> old.settledReplicas().contains(id)
                                     || shard.isr().contains(id)),
@@ -131,6 +134,7 @@ final class MetadataOracle extends Actor {
                     change);
         }
         if (cause instanceof Command.RecoverShard) {
+            shards.apply(shard.id()).copies.onCompared(shard);
             world.tally.count("recovery elections");
         }
     }

@@ -74,7 +74,7 @@ final class PartitionOracle extends Actor {
         long offset = BatchHeader.baseOffset(buffer, at);
         // A move copies the gaps that compaction and deletions have left.
         boolean moved = table(applier).partition(row) >= PartitionKey.FIRST_MOVED;
-        world.check(
+        world.checkAlways(
                 moved ? offset >= expected : offset == expected,
                 "offsets are consecutive",
                 () -> machine + " appends offset " + offset + " instead of " + expected + " at LSN "
@@ -91,17 +91,17 @@ final class PartitionOracle extends Actor {
         Supplier<String> detail =
                 () -> machine + " reports " + now + " at commit LSN " + replica.commitLsn() + ", after high watermark "
                         + history.highWatermark + " and last stable offset " + history.lastStableOffset;
-        world.check(
+        world.checkAlways(
                 history.ends.getOrDefault(now.highWatermark(), -1L) < replica.commitLsn(),
                 "consumers see committed records only",
                 detail);
-        world.check(
+        world.checkAlways(
                 history.starts.getOrDefault(now.logStartOffset(), -1L) < replica.commitLsn(),
                 "only committed deletions are visible",
                 detail);
         if (now.leaderEpoch() == history.leaderEpoch) {
-            world.check(now.highWatermark() >= history.highWatermark, "high watermarks never go back", detail);
-            world.check(
+            world.checkAlways(now.highWatermark() >= history.highWatermark, "high watermarks never go back", detail);
+            world.checkAlways(
                     now.lastStableOffset() >= history.lastStableOffset, "last stable offsets never go back", detail);
         }
         history.leaderEpoch = now.leaderEpoch();
@@ -112,7 +112,7 @@ final class PartitionOracle extends Actor {
     private void onReleased(Machine machine, AppendTask task) {
         List<AppendTask> parked = parked(machine);
         for (AppendTask earlier : parked.subList(0, Math.max(0, parked.indexOf(task)))) {
-            world.check(
+            world.checkAlways(
                     Collections.disjoint(partitions(earlier), partitions(task)),
                     "a partition's appends keep their order",
                     () -> "on " + machine + ", " + partitions(task) + " overtakes " + partitions(earlier));

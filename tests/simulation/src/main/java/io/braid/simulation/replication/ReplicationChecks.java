@@ -1,12 +1,11 @@
 package io.braid.simulation.replication;
 
-import io.braid.broker.shard.replica.LogComparison;
 import io.braid.broker.shard.replica.ShardAssignment;
-import io.braid.controller.Command;
-import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.files.LogFiles;
+import io.braid.log.inspect.InspectedEntry;
+import io.braid.log.table.PartitionTable;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Actor;
@@ -16,23 +15,29 @@ import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.NodeProbes;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.kernel.SimProcess;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Selects the replication settings of a run, connects the oracles to the nodes, and waits for the shards to converge. */
-public final class ReplicationChecks extends Actor implements Workload {
+public final class ReplicationChecks extends Actor implements Workload, Copies {
     private final MetadataOracle metadata;
+    private final ElectionOperator operator;
     private final Map<Integer, ShardOracle> shards = new HashMap<>();
 
     public ReplicationChecks(Cluster cluster) {
         super(cluster);
         SeededRandom random = world.random("replication");
-        cluster.set("flush=" + (random.oneIn(3) ? "group" : "replicated"));
-        cluster.set("min.insync.replicas=" + random.between(1, 2));
+        cluster.set("flush=" + (random.oneIn(4) ? "replicated" : "group"));
+        cluster.set(random.pick(List.of("", "", "min.insync.replicas=1", "min.insync.replicas=2")));
+        cluster.set("log.scrub.interval.ms=" + random.pick(List.of(5_000, 40_000)));
         cluster.set("replica.lag.time.max.ms=" + random.pick(List.of(1_000, 10_000)));
         cluster.set("leader.imbalance.check.interval.seconds=" + random.between(1, 4));
         cluster.machines.forEach(machine -> machine.disk.useMappings(random.oneIn(2)));
@@ -42,33 +47,13 @@ public final class ReplicationChecks extends Actor implements Workload {
         new PartitionOracle(cluster).install();
         observeReplicas(probes);
         observeLogs(probes);
-        cluster.copies = this::admit;
-        Probes.around("io.braid.broker.shard.replica.LogComparison.decide", this::electIfAmbiguous);
-    }
-
-    /** Stands in for the operator, for whom a shard waits if its logs do not show which replica has all committed entries. */
-    private Object electIfAmbiguous(Probes.Call call) throws Throwable {
-        LogComparison.Outcome outcome = (LogComparison.Outcome) call.proceed();
-        if (outcome.election().isPresent()
-                || outcome.reason().contains("unavailable")
-                || cluster.caller().isEmpty()) {
-            return outcome;
-        }
-        ShardImage shard = call.argument(ShardImage.class);
-        List<Long> epochs = shard.replicas().stream()
-                .map(id -> metadata.newest().broker(id).orElseThrow().epoch())
-                .toList();
-        world.tally.count("elections that needed an operator");
-        return new LogComparison.Outcome(
-                oracle(shard.id())
-                        .completeReplica(shard)
-                        .map(leader -> new Command.RecoverShard(shard.id(), shard.version(), leader, epochs)),
-                Optional.empty(),
-                "an operator decides, because " + outcome.reason());
+        cluster.copies = this;
+        operator = new ElectionOperator(cluster, metadata::newest, id -> oracle(id).copies);
     }
 
     private ShardOracle oracle(int shardId) {
-        return shards.computeIfAbsent(shardId, id -> new ShardOracle(cluster));
+        return shards.computeIfAbsent(
+                shardId, id -> new ShardOracle(cluster, () -> metadata.newest().shard(id)));
     }
 
     private void observeReplicas(NodeProbes probes) {
@@ -91,7 +76,7 @@ public final class ReplicationChecks extends Actor implements Workload {
             if (((Optional<?>) result).isPresent()) {
                 ShardAssignment assignment = call.field("assignment", ShardAssignment.class);
                 List<?> used = call.field("inSync.committed", List.class);
-                world.check(
+                world.checkAlways(
                         used.equals(assignment.inSync()),
                         "an ISR applies only after its commit",
                         () -> machine + " uses " + used + " in " + assignment);
@@ -102,11 +87,19 @@ public final class ReplicationChecks extends Actor implements Workload {
     }
 
     private void observeLogs(NodeProbes probes) {
+        for (String method : List.of("applyBatch", "applyCopiedBatch")) {
+            probes.before("log.EntryApplier." + method, (machine, call, result) -> shards.values()
+                    .forEach(oracle -> oracle.onBatch(machine, call.self(), () -> batchOf(call))));
+        }
+        probes.before("log.SharedLog.truncateTo", (machine, call, result) -> metadata.newest()
+                .shard(call.field("context.shard", Integer.class))
+                .ifPresent(shard -> oracle(shard.id())
+                        .onTruncation(machine, shard, (SharedLog) call.self(), call.argument(Long.class))));
         probes.after("log.SharedLog.truncateTo", (machine, call, result) -> {
             world.tally.count("truncations");
             long lsn = call.argument(Long.class);
             for (Path checkpoint : call.field("context.files", LogFiles.class).checkpoints()) {
-                world.check(
+                world.checkAlways(
                         LogFiles.checkpointLsn(checkpoint) <= lsn,
                         "no checkpoint covers truncated entries",
                         () -> machine + " keeps " + checkpoint + " after a truncation to " + lsn);
@@ -114,57 +107,77 @@ public final class ReplicationChecks extends Actor implements Workload {
         });
         probes.after(
                 "log.recovery.LossReport.corruption",
-                (machine, call, result) -> world.check(
+                (machine, call, result) -> world.checkAlways(
                         machine.corruptShards.contains(call.field("context.shard", Integer.class)),
                         "recovery finds all flushed entries intact",
                         () -> machine + " reports " + Arrays.toString(call.arguments())));
         probes.after("broker.shard.ShardHost.goOffline", (machine, call, result) -> {
             SharedLog log = call.field("log", SharedLog.class);
             int shardId = call.field("shardId", Integer.class);
-            world.check(
-                    machine.disk.hasFailed()
-                            || log.failedOnStore()
-                            || (machine.corruptShards.contains(shardId) && log.stateIsCorrupt()),
+            world.checkAlways(
+                    machine.disk.hasFailed() || log.failedOnStore() || machine.corruptShards.contains(shardId),
                     "only a faulty disk or store takes a shard offline",
                     () -> machine + ": " + call.argument(Exception.class));
         });
-        // A snapshot copies corrupt files.
-        probes.after("broker.replication.SnapshotSource.opened", (machine, call, result) -> {
-            int shardId = call.argument(ShardImage.class).id();
-            if (machine.corruptShards.contains(shardId)) {
-                cluster.machine(call.argument(Integer.class)).corruptShards.add(shardId);
+        // A snapshot may copy corrupt files.
+        probes.before("broker.shard.AssignedShards.replaceLog", (machine, call, result) -> {
+            int shardId = call.argument(Integer.class);
+            if (cluster.machines.stream().anyMatch(source -> source.corruptShards.contains(shardId))) {
+                machine.corruptShards.add(shardId);
             }
         });
     }
 
-    /** See {@link Copies#admit}. No client's oracle covers the topic of {@link UncleanElections}. */
-    private boolean admit(Machine machine, Copies.Loss loss) {
-        ClusterImage image = metadata.newest();
-        int expendable = image.topic(UncleanElections.TOPIC)
-                .map(topic -> image.shardOf(topic, 0).id())
-                .orElse(-1);
-        boolean admitted = image.shards().stream()
-                .allMatch(
-                        shard -> shard.id() == expendable || oracle(shard.id()).survives(shard, machine, loss));
-        if (admitted) {
-            image.shards().forEach(shard -> oracle(shard.id()).onStruck(shard, machine, loss));
-        }
-        boolean degraded =
-                image.shards().stream().anyMatch(shard -> !shard.isr().containsAll(shard.replicas()));
-        world.log((admitted ? "destroys " : "spares ") + loss + " of " + machine);
-        world.tally.count("data losses "
-                + (admitted ? "in a " + (degraded ? "degraded" : "healthy") + " cluster" : "omitted for a last copy"));
-        return admitted;
+    private static CommittedLog.Batch batchOf(Probes.Call call) {
+        PartitionTable table = call.field("tables.partitions", PartitionTable.class);
+        int row = call.argument(Integer.class);
+        ByteBuffer source = call.argument(ByteBuffer.class);
+        int at = (Integer) call.arguments()[3];
+        byte[] bytes = new byte[BatchHeader.sizeInBytes(source, at)];
+        source.get(at, bytes);
+        return new CommittedLog.Batch(
+                new Uuid(table.topicIdMsb(row), table.topicIdLsb(row)),
+                table.partition(row),
+                MemoryRecords.readableRecords(ByteBuffer.wrap(bytes)).firstBatch());
+    }
+
+    @Override
+    public void onCacheLost(Machine machine) {
+        shards.values().forEach(oracle -> oracle.copies.onCacheLost(machine));
+    }
+
+    @Override
+    public void onDamaged(Machine machine, int shard) {
+        oracle(shard).copies.onDamaged(machine);
+    }
+
+    @Override
+    public void onDeleted(Machine machine, int shard) {
+        oracle(shard).copies.onDeleted(machine);
+    }
+
+    @Override
+    public void onCorrupted(Machine machine, int shard, List<InspectedEntry> entries, BooleanSupplier lasts) {
+        oracle(shard).copies.onCorrupted(machine, entries, lasts);
+    }
+
+    @Override
+    public Runnable onUnmounted(Machine machine, int shard) {
+        return oracle(shard).copies.onUnmounted(machine);
     }
 
     @Override
     public void start() {
         SimProcess.current().start("failovers", new FailoverOracle(cluster, metadata::newest)::watch);
+        world.newProcess("election-operator").start("elections", operator::watch);
     }
 
     @Override
     public void verify() throws Exception {
         cluster.awaitMetadata(metadata.newest().version());
+        world.awaitNone(() -> metadata.newest().shards().stream()
+                .flatMap(shard -> oracle(shard.id()).copies.unrepaired(shard))
+                .toList());
         world.awaitNone(() -> metadata.newest().shards().stream()
                 .filter(shard -> !oracle(shard.id()).hasConverged(shard))
                 .map(shard -> "identical replicas of " + shard)

@@ -6,11 +6,10 @@ import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
-import io.braid.log.table.EpochTable;
+import io.braid.log.config.Durability;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
-import io.braid.simulation.cluster.Copies;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.HashMap;
@@ -19,26 +18,18 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The committed log of one shard. Each epoch has one leader, so an epoch and an LSN identify an entry and all before it. */
+/** Checks that the replicas of one shard keep its committed entries. */
 final class ShardOracle extends Actor {
     private final Map<Integer, SimProcess> leaders = new HashMap<>();
 
     /** The latest replica of each broker. After a crash, it shows the entries that the broker had until then. */
     private final Map<Integer, Replica> replicas = new TreeMap<>();
 
-    /** The LSN up to which a replica's entries have certainly survived a fault, until its log is opened again. */
-    private final Map<Integer, Long> survivingLsns = new HashMap<>();
+    private final CommittedLog committed = new CommittedLog();
+    final SurvivingCopies copies;
 
-    private EpochTable epochs = new EpochTable();
-    private long commitLsn;
-
-    /** The LSN below which committed entries must be on disk. Writes without acks=all can follow it. */
-    private long durableLsn;
-
-    private int uncleanEpoch = -1;
-
-    /** The commit LSN before a fault destroyed a last copy. Leaders of any later epoch may still send it to their followers. */
-    private long forgottenLsn;
+    /** The epoch of the last election that an operator has forced. */
+    private int forcedEpoch = -1;
 
     private record Replica(SharedLog log, ShardReplica core, InSyncWithdrawal withdrawal) {
         @Override
@@ -48,27 +39,22 @@ final class ShardOracle extends Actor {
         }
     }
 
-    ShardOracle(Cluster cluster) {
+    ShardOracle(Cluster cluster, Supplier<Optional<ShardImage>> shard) {
         super(cluster);
+        copies = new SurvivingCopies(cluster, committed, shard);
     }
 
     /** Called after a {@code ShardHost} has applied an assignment. */
     void onAssigned(Machine machine, Object host, ShardAssignment assignment) {
         ShardReplica core = Probes.read(host, "replica", ShardReplica.class);
-        Replica previous = replicas.put(
-                machine.id,
-                new Replica(
-                        Probes.read(host, "log", SharedLog.class),
-                        core,
-                        Probes.read(host, "withdrawal", InSyncWithdrawal.class)));
-        if (previous != null && previous.core != core) {
-            survivingLsns.remove(machine.id);
-        }
+        SharedLog log = Probes.read(host, "log", SharedLog.class);
+        replicas.put(machine.id, new Replica(log, core, Probes.read(host, "withdrawal", InSyncWithdrawal.class)));
+        copies.onOpened(machine, log);
         if (!core.leads()) {
             return;
         }
         SimProcess first = leaders.computeIfAbsent(core.leaderEpoch(), epoch -> machine.process());
-        world.check(
+        world.checkAlways(
                 first == machine.process(),
                 "at most one leader per epoch",
                 () -> "another process has led " + assignment);
@@ -83,7 +69,7 @@ final class ShardOracle extends Actor {
                     -1,
                     0,
                     0);
-            world.check(
+            world.checkAlways(
                     !core.respond(stale).matches(),
                     "leaders ignore dead incarnations",
                     () -> machine + " accepts " + stale);
@@ -92,116 +78,83 @@ final class ShardOracle extends Actor {
 
     /** Starts a new history, in which the commits of earlier epochs do not count. */
     void onUncleanElection(int leaderEpoch) {
-        uncleanEpoch = leaderEpoch;
-        commitLsn = 0;
-        forgottenLsn = 0;
+        forcedEpoch = leaderEpoch;
+        committed.truncate(0);
+        copies.forgottenLsn = 0;
     }
 
-    /** Returns the number of committed entries that some replica would still have after a fault on one machine. */
-    private long survivingLsn(ShardImage shard, Machine struck, Copies.Loss loss) {
-        long best = 0;
-        for (int member : shard.replicas()) {
-            Replica replica = replicas.get(member);
-            if (replica != null && isUsable(shard, member, replica.log)) {
-                long lsn = Math.min(replica.log.nextLsn(), survivingLsns.getOrDefault(member, Long.MAX_VALUE));
-                lsn = Math.min(Math.min(lsn, commitLsn), member == struck.id ? survivor(replica, loss) : lsn);
-                while (lsn > best && !matches(replica.log, lsn)) {
-                    lsn--;
-                }
-                best = Math.max(best, lsn);
-            }
+    void onForcedElection(ShardImage shard) {
+        forcedEpoch = shard.leaderEpoch();
+        copies.onChosen(shard.leader());
+    }
+
+    /** Called before the {@code EntryApplier} of any shard applies a batch. */
+    void onBatch(Machine machine, Object applier, Supplier<CommittedLog.Batch> batch) {
+        Replica replica = replicas.get(machine.id);
+        if (replica != null && replica.core.leads() && Probes.read(replica.log, "applier", Object.class) == applier) {
+            committed.onAppended(replica.log, Probes.read(applier, "nextLsn", Long.class), batch.get());
+            // Features add markers, copies and shards with fewer replicas.
+            world.checkAlways(
+                    replica.core.hasEnoughInSync(Durability.replicated(2))
+                            || cluster.settings.containsKey("min.insync.replicas")
+                            || !world.features().isEmpty(),
+                    "a write needs two in-sync replicas by default",
+                    () -> machine + " appends alone to " + replica);
         }
-        return best;
     }
 
-    private boolean isUsable(ShardImage shard, int member, SharedLog log) {
-        Machine machine = cluster.machine(member);
-        return (machine.trusted || !machine.corruptShards.contains(shard.id())) && hasNoGap(log);
-    }
-
-    private static boolean hasNoGap(SharedLog log) {
-        return log.lostEntries().filter(lost -> lost.toLsn() > lost.fromLsn()).isEmpty();
-    }
-
-    private static long survivor(Replica replica, Copies.Loss loss) {
-        return loss == Copies.Loss.UNFLUSHED ? replica.log.flushedLsn() : 0;
-    }
-
-    /** Returns a replica that has all committed entries. */
-    Optional<Integer> completeReplica(ShardImage shard) {
-        return shard.replicas().stream()
-                .filter(id -> replicas.containsKey(id) && !survivingLsns.containsKey(id))
-                .filter(id -> hasNoGap(replicas.get(id).log) && matches(replicas.get(id).log, commitLsn))
-                .findFirst();
-    }
-
-    /** Returns whether all committed entries would survive a fault. */
-    boolean survives(ShardImage shard, Machine struck, Copies.Loss loss) {
-        return !shard.replicas().contains(struck.id) || survivingLsn(shard, struck, loss) == commitLsn;
-    }
-
-    /** Records a fault. If it may have destroyed a last copy, only the entries that another copy has must stay. */
-    void onStruck(ShardImage shard, Machine struck, Copies.Loss loss) {
-        if (!survives(shard, struck, loss)) {
-            world.tally.count("last copies destroyed");
-            forgottenLsn = Math.max(forgottenLsn, commitLsn);
-            commitLsn = survivingLsn(shard, struck, loss);
-        }
-        Replica replica = replicas.get(struck.id);
-        if (replica != null) {
-            survivingLsns.merge(struck.id, survivor(replica, loss), Math::min);
-        }
+    /** Called before a replica truncates its log. */
+    void onTruncation(Machine machine, ShardImage shard, SharedLog log, long lsn) {
+        world.checkAlways(
+                lsn >= committed.sharedLsn(log),
+                "no replica discards committed entries",
+                () -> machine + " truncates " + replicas.get(machine.id) + " to " + lsn + ", but " + describe(shard));
     }
 
     /** Called when a replica has advanced its commit LSN. */
     void onCommit(Machine machine, ShardImage shard, SharedLog log, long lsn) {
         int leaderEpoch = replicas.get(machine.id).core.leaderEpoch();
-        if (leaderEpoch < uncleanEpoch
-                || (lsn <= forgottenLsn
+        long commitLsn = committed.endLsn();
+        if (leaderEpoch < forcedEpoch
+                || (lsn <= copies.forgottenLsn
                         && lsn > commitLsn
                         && !replicas.get(machine.id).core.leads())) {
             return;
         }
         Supplier<String> detail =
                 () -> machine + " commits " + lsn + " of " + replicas.get(machine.id) + ", but " + describe(shard);
-        world.check(
-                lsn <= log.nextLsn() && matches(log, Math.min(lsn, commitLsn)),
+        world.checkAlways(
+                lsn <= log.nextLsn() && committed.matches(log, Math.min(lsn, commitLsn)),
                 "committed entries never change",
                 detail);
         if (lsn > commitLsn) {
-            world.check(replicas.get(machine.id).core.leads(), "only leaders commit", detail);
-            long requiredLsn = Probes.read(replicas.get(machine.id).core, "flush.lsn", Long.class);
-            durableLsn = requiredLsn > commitLsn && requiredLsn <= lsn ? requiredLsn : Math.min(durableLsn, commitLsn);
-            commitLsn = lsn;
-            epochs = log.epochs().copy();
+            world.checkAlways(replicas.get(machine.id).core.leads(), "only leaders commit", detail);
+            committed.advance(log, lsn);
             checkInSync(shard);
         }
     }
 
     /** Checks that every ISR member has all committed entries, unless it knows of a loss and refuses to lead. */
     void checkInSync(ShardImage shard) {
-        replicas.keySet().stream()
-                .filter(member -> !shard.replicas().contains(member))
-                .forEach(removed -> survivingLsns.put(removed, 0L));
+        copies.onChanged(shard);
         for (int member : shard.isr()) {
             Replica replica = replicas.get(member);
-            world.check(
-                    replica == null ? commitLsn == 0 : isComplete(replica.log) || replica.withdrawal.refusesToLead(),
+            world.checkAlways(
+                    replica == null
+                            ? committed.endLsn() == 0
+                            : isComplete(shard, replica.log) || replica.withdrawal.refusesToLead(),
                     "in-sync replicas have all committed entries",
                     () -> "broker " + member + " has " + replica + ", but " + describe(shard));
         }
     }
 
-    private boolean isComplete(SharedLog log) {
-        return matches(log, commitLsn) && log.flushedLsn() >= Math.min(commitLsn, durableLsn);
-    }
-
-    private boolean matches(SharedLog log, long endLsn) {
-        return log.nextLsn() >= endLsn && log.epochs().epochAt(endLsn - 1) == epochs.epochAt(endLsn - 1);
+    private boolean isComplete(ShardImage shard, SharedLog log) {
+        boolean needsFsync = cluster.fsyncs() && !UncleanElections.isExpendable(cluster.image(), shard);
+        return committed.matches(log, committed.endLsn()) && !(needsFsync && committed.hasBatchFrom(log.flushedLsn()));
     }
 
     private String describe(ShardImage shard) {
-        return "the commit LSN is " + commitLsn + " from epoch " + epochs.epochAt(commitLsn - 1) + " in " + shard;
+        return committed + " in " + shard;
     }
 
     /** Returns whether all replicas are in sync, have their roles, and have committed their entire logs. */
@@ -213,7 +166,7 @@ final class ShardOracle extends Actor {
                         .map(replicas::get)
                         .allMatch(replica -> replica != null
                                 && replica.core.leaderEpoch() == shard.leaderEpoch()
-                                && replica.core.commitLsn() == commitLsn
-                                && replica.log.nextLsn() == commitLsn);
+                                && replica.core.commitLsn() == committed.endLsn()
+                                && replica.log.nextLsn() == committed.endLsn());
     }
 }

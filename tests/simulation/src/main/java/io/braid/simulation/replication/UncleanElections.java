@@ -1,6 +1,7 @@
 package io.braid.simulation.replication;
 
 import io.braid.controller.Command;
+import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Action;
@@ -19,7 +20,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Gives up committed records of one topic through unclean elections, and through faults that destroy its last copy. */
 public final class UncleanElections extends Actor implements Workload {
-    static final String TOPIC = "lossy";
+    private static final String TOPIC = "lossy";
 
     /** Some features could store their records in the same pool, or check the records of this topic. */
     private final boolean enabled;
@@ -29,6 +30,13 @@ public final class UncleanElections extends Actor implements Workload {
         boolean defaultsToTwoReplicas = world.has("placement") && cluster.machines.size() == 3;
         enabled = !defaultsToTwoReplicas
                 && Stream.of("moves", "archive", "operators").noneMatch(world::has);
+    }
+
+    /** Returns whether a shard stores this feature's topic, which no client's oracle covers. */
+    static boolean isExpendable(ClusterImage image, ShardImage shard) {
+        return image.topic(TOPIC)
+                .filter(topic -> image.shardOf(topic, 0).id() == shard.id())
+                .isPresent();
     }
 
     @Override

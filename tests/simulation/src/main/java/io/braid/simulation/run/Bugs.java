@@ -10,6 +10,7 @@ import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.records.ConditionWorkload;
 import io.braid.simulation.records.SchemaWorkload;
+import io.braid.simulation.replication.DamageBugs;
 import io.braid.simulation.replication.ReplicationBugs;
 import io.braid.simulation.topics.MoveWorkload;
 import io.braid.simulation.views.ViewWorkload;
@@ -26,6 +27,7 @@ public final class Bugs {
         all.addAll(MoveWorkload.BUGS);
         all.addAll(ViewWorkload.BUGS);
         all.addAll(ReplicationBugs.ALL);
+        all.addAll(DamageBugs.ALL);
         all.addAll(QueueBugs.all());
         all.addAll(MirrorBugs.all());
         all.addAll(ArchiveBugs.ALL);

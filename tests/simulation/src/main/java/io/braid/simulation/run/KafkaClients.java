@@ -1,6 +1,7 @@
 package io.braid.simulation.run;
 
 import io.braid.simulation.agent.Probes;
+import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.nio.ByteBuffer;
@@ -8,10 +9,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.RequestHeader;
 
-/** Removes the work of kafka-clients that costs CPU time and tests nothing. */
+/** Removes the work of kafka-clients that costs CPU time and tests nothing, and adds the retries of an application. */
 final class KafkaClients {
     private static final String KAFKA = "org.apache.kafka.";
 
@@ -49,6 +52,28 @@ final class KafkaClients {
                 backOff(world, new Response(header.clientId(), header.apiKey().id, bytes));
             }
             return call.proceed();
+        });
+    }
+
+    /** Lets every consumer poll again after a broker has reported corruption, which lasts until another replica returns. */
+    static void retryCorruptReads(Cluster cluster) {
+        Probes.around(KAFKA + "clients.consumer.KafkaConsumer.poll", call -> {
+            try {
+                return call.proceed();
+            } catch (KafkaException e) {
+                cluster.world.checkAlways(
+                        !(e.getCause() instanceof KafkaException cause
+                                && String.valueOf(cause.getMessage()).contains("is corrupt")),
+                        "a broker serves no corrupt batch",
+                        () -> e + ": " + e.getCause());
+                if (!cluster.recordsCorrupted
+                        || !String.valueOf(e.getMessage()).startsWith("Encountered corrupt message")) {
+                    throw e;
+                }
+                cluster.world.tally.count("polls that reported corruption");
+                Thread.sleep(BACKOFF_MS);
+                return ConsumerRecords.empty();
+            }
         });
     }
 

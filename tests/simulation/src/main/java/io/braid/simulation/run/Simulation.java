@@ -7,9 +7,11 @@ import io.braid.simulation.cluster.Action;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.cluster.World;
+import io.braid.simulation.faults.DataFaults;
 import io.braid.simulation.faults.MachineFaults;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.records.RecordWorkload;
+import io.braid.simulation.records.SurvivorAudit;
 import io.braid.simulation.replication.ReplicationChecks;
 import io.braid.simulation.run.ActionMix.Occurrence;
 import io.braid.simulation.topics.LogVerification;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -30,6 +33,8 @@ final class Simulation {
     private final World world;
     private final Map<Integer, String> started = new TreeMap<>();
     private final List<String> running = new ArrayList<>();
+    private final List<Workload> workloads = new ArrayList<>();
+    private Cluster cluster;
 
     Simulation(Plan plan, Consumer<String> trace) {
         this.plan = plan;
@@ -42,14 +47,14 @@ final class Simulation {
         Probes.clear();
         // A node logs each of these only once per JVM.
         Probes.around("io.braid.protocol.invariant.Invariants.expect", call -> {
-            world.check(call.argument(Boolean.class), call.argument(String.class), () -> "the node reports that");
+            world.checkAlways(call.argument(Boolean.class), call.argument(String.class), () -> "the node reports that");
             return call.proceed();
         });
         // These registrations with the JVM would outlive a killed process.
         Probes.skip("io.micrometer.core.instrument.binder.jvm.JvmGcMetrics.bindTo", null);
         Probes.skip("org.apache.ratis.metrics.impl.MetricRegistriesImpl.addReporterRegistration", null);
         KafkaClients.adapt(world);
-        Violation violation = world.kernel.run(world.newProcess("operator"), this::phases);
+        Violation violation = world.kernel.run(world.newProcess("run"), this::supervise);
         if (hasEnded()) {
             // Netty caches a resolver until its event loop terminates, so a killed loop would retain the entire run.
             DefaultAddressResolverGroup.INSTANCE.close();
@@ -69,13 +74,44 @@ final class Simulation {
         return world.kernel.hasEnded();
     }
 
+    /** Runs the phases in the operator's process, until they end or faults destroy the last copy of an entry. */
+    private void supervise() throws Exception {
+        SimProcess operator = world.newProcess("operator");
+        CountDownLatch ended = new CountDownLatch(1);
+        world.onDataLost = ended::countDown;
+        operator.start("main", () -> {
+            phases();
+            ended.countDown();
+        });
+        ended.await();
+        if (world.isDataLost()) {
+            operator.kill();
+            checkSurvivors();
+        }
+        cluster.ledger.count(world.tally);
+    }
+
+    /** Lost entries invalidate the clients' state, so the workloads end. The cluster must still recover all other records. */
+    private void checkSurvivors() throws Exception {
+        world.log("the workloads end, because data is lost");
+        world.tally.count("runs that lost a last copy");
+        world.killClients();
+        world.abandonFaults();
+        for (Workload workload : workloads) {
+            workload.abandon();
+        }
+        cluster.machines.forEach(machine -> SimProcess.current().start("repair " + machine, machine::repair));
+        new SurvivorAudit(cluster).run();
+    }
+
     private void phases() throws Exception {
-        Cluster cluster = new Cluster(world, "node", (int) world.random("size").between(3, 4));
+        cluster = new Cluster(world, "node", (int) world.random("size").between(3, 4));
+        KafkaClients.retryCorruptReads(cluster);
         Bugs.named(plan.bug()).plant().accept(cluster);
         Optional<Scenario> scenario = Optional.ofNullable(plan.scenario()).map(Scenarios::named);
         Workload faults = new MachineFaults(cluster);
-        List<Workload> workloads =
-                new ArrayList<>(List.of(faults, new ReplicationChecks(cluster), new RecordWorkload(cluster)));
+        Workload dataFaults = new DataFaults(cluster);
+        workloads.addAll(List.of(faults, dataFaults, new ReplicationChecks(cluster), new RecordWorkload(cluster)));
         plan.features().forEach(feature -> workloads.add(feature.workload.apply(cluster)));
         workloads.add(new LogVerification(cluster));
         scenario.ifPresent(one -> cluster.set(one.settings()));
@@ -85,7 +121,9 @@ final class Simulation {
         }
         var unused = cluster.image(); // Remembers the topics, because no node may be running at the next call.
         List<Action> actions = workloads.stream()
-                .filter(workload -> workload != faults || scenario.isPresent() || !ActionMix.isCalm(world))
+                .filter(workload -> (workload != faults && workload != dataFaults)
+                        || scenario.isPresent()
+                        || !ActionMix.isCalm(world))
                 .flatMap(workload -> workload.actions().stream())
                 .toList();
         if (scenario.isPresent()) {
@@ -106,7 +144,6 @@ final class Simulation {
         for (Workload workload : workloads) {
             workload.verify();
         }
-        cluster.ledger.count(world.tally);
     }
 
     private void act(List<Action> actions) throws Exception {

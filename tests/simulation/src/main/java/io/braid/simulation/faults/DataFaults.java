@@ -1,0 +1,200 @@
+package io.braid.simulation.faults;
+
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.inspect.InspectedEntry;
+import io.braid.log.inspect.LogInspection;
+import io.braid.log.inspect.LogVisitor;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Action;
+import io.braid.simulation.cluster.Actor;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.cluster.Workload;
+import io.braid.simulation.disk.SimDisk;
+import io.braid.simulation.kernel.SimProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/** Deleted shard directories, late mounts and corrupt records. They strike any replica at any time, and no operator repairs them. */
+public final class DataFaults extends Actor implements Workload {
+    /** The mount of each volume that is missing. */
+    private final List<SimProcess.Task> mounts = new ArrayList<>();
+
+    public DataFaults(Cluster cluster) {
+        super(cluster);
+    }
+
+    @Override
+    public List<Action> actions() {
+        Outages outages = new Outages(cluster);
+        return List.of(
+                outages.overlapping("delete shard directories", 4, (machine, random) -> {
+                    if (random.oneIn(2)) {
+                        shutDown(machine, random);
+                    }
+                    return deleteShards(machine, random);
+                }),
+                outages.lastToStop("delete the last in-sync replica", 3, this::deleteShards),
+                outages.overlapping("late mount", 4, (machine, random) -> {
+                    shutDown(machine, random);
+                    return unmount(machine, random);
+                }),
+                outages.lastToStop("late mount of the last in-sync replica", 3, this::unmount),
+                outages.overlapping("corrupt cached records", 10, this::corruptRecords),
+                outages.overlapping("corrupt stored records", 4, (machine, random) -> {
+                    shutDown(machine, random);
+                    return corruptRecords(machine, random);
+                }));
+    }
+
+    private static void shutDown(Machine machine, SeededRandom random) throws Exception {
+        if (random.oneIn(2)) {
+            machine.stop();
+        } else if (random.oneIn(2)) {
+            machine.host.resetConnections(1);
+            machine.losePower();
+        }
+        machine.kill();
+    }
+
+    /** Returns one of a machine's shard directories, or sometimes all. */
+    private List<Path> someShards(Machine machine, SeededRandom random) throws IOException {
+        List<Path> all = new ArrayList<>();
+        for (Path directory : machine.logDirectories()) {
+            all.addAll(shardsIn(directory));
+        }
+        return all.isEmpty() || random.oneIn(3) ? all : List.of(random.pick(all));
+    }
+
+    static List<Path> shardsIn(Path directory) throws IOException {
+        return Files.isDirectory(directory.resolve("shards")) ? LogInspection.shardDirectories(directory) : List.of();
+    }
+
+    private SimProcess.Task deleteShards(Machine machine, SeededRandom random) throws IOException {
+        for (Path shard : someShards(machine, random)) {
+            world.log("delete " + shard);
+            DurableFiles.deleteTree(shard);
+            DurableFiles.force(shard.getParent());
+            machine.disk.onFilesDeleted();
+            machine.corruptShards.add(DiskFaults.shardOf(shard));
+            cluster.copies.onDeleted(machine, DiskFaults.shardOf(shard));
+        }
+        return machine::start;
+    }
+
+    /** Starts a node on an empty mount point. Its volume returns later, and hides the files that the node wrote meanwhile. */
+    private SimProcess.Task unmount(Machine machine, SeededRandom random) throws IOException {
+        Path directory = random.pick(machine.logDirectories());
+        Path hidden = directory.resolveSibling(SimDisk.UNMOUNTED);
+        List<Integer> shards =
+                shardsIn(directory).stream().map(DiskFaults::shardOf).toList();
+        List<Runnable> returns = shards.stream()
+                .map(shard -> cluster.copies.onUnmounted(machine, shard))
+                .toList();
+        world.log("unmount " + directory);
+        DurableFiles.createDirectories(hidden);
+        move(directory, hidden);
+        SimProcess.Task mount = () -> {
+            world.log("mount " + directory + " of " + machine);
+            machine.kill();
+            List<Path> newer = shardsIn(directory);
+            empty(directory);
+            move(hidden, directory);
+            returns.forEach(Runnable::run);
+            newer.stream()
+                    .map(DiskFaults::shardOf)
+                    .filter(shard -> !shards.contains(shard))
+                    .forEach(shard -> cluster.copies.onDeleted(machine, shard));
+            machine.start();
+        };
+        mounts.add(mount);
+        machine.start();
+        return () -> {
+            Thread.sleep(random.between(0, 6_000));
+            if (random.oneIn(2)) {
+                machine.stop();
+            }
+            mounts.remove(mount);
+            mount.run();
+        };
+    }
+
+    /** Returns the contents of a log directory. A controller keeps its metadata, as if that had a separate disk. */
+    private static List<Path> contents(Path directory) throws IOException {
+        return DurableFiles.list(directory).stream()
+                .filter(child -> !child.endsWith("metadata"))
+                .toList();
+    }
+
+    static void empty(Path directory) throws IOException {
+        for (Path child : contents(directory)) {
+            DurableFiles.deleteTree(child);
+        }
+        DurableFiles.force(directory);
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        for (Path child : contents(from)) {
+            Files.move(child, to.resolve(child.getFileName()));
+        }
+        DurableFiles.force(from);
+    }
+
+    /** Flips bits on the disk and in the page cache. A running node trusts the segment that it is writing. */
+    private SimProcess.Task corruptRecords(Machine machine, SeededRandom random) throws IOException {
+        for (Path shard : someShards(machine, random)) {
+            List<Path> files = DiskFaults.find(shard, machine.isAlive() ? ".*\\.log" : ".*\\.(log|cq4)");
+            if (!files.isEmpty()) {
+                corrupt(machine, shard, random.pick(files));
+            }
+        }
+        return machine::start;
+    }
+
+    private void corrupt(Machine machine, Path shard, Path file) throws IOException {
+        Map<Long, InspectedEntry> unreadable = intactEntries(shard, file);
+        BooleanSupplier lasts = machine.disk.corrupt(file);
+        unreadable.keySet().removeAll(intactEntries(shard, file).keySet());
+        world.log("corrupt " + file + ", LSNs "
+                + unreadable.values().stream().map(InspectedEntry::lsn).toList());
+        cluster.recordsCorrupted = true;
+        machine.corruptShards.add(DiskFaults.shardOf(shard));
+        cluster.copies.onCorrupted(machine, DiskFaults.shardOf(shard), List.copyOf(unreadable.values()), lasts);
+    }
+
+    /** Returns the entries of a segment whose checksums match, by position. */
+    private static Map<Long, InspectedEntry> intactEntries(Path shard, Path file) throws IOException {
+        Map<Long, InspectedEntry> entries = new LinkedHashMap<>();
+        LogInspection.inspect(shard, new LogVisitor() {
+            @Override
+            public void onEntry(InspectedEntry entry) {
+                if (entry.file().equals(file)) {
+                    entries.put(entry.position(), entry);
+                }
+            }
+        });
+        return entries;
+    }
+
+    /** Restarts the nodes whose files were deleted under them, because a log directory stays offline after an I/O error. */
+    @Override
+    public void heal() throws Exception {
+        for (Machine machine : cluster.machines) {
+            machine.repairDisk();
+        }
+        cluster.awaitServing();
+    }
+
+    @Override
+    public void abandon() throws Exception {
+        for (SimProcess.Task mount : mounts) {
+            mount.run();
+        }
+    }
+}

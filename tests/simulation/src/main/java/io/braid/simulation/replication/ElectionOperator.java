@@ -1,0 +1,82 @@
+package io.braid.simulation.replication;
+
+import io.braid.broker.handler.MetadataFeature;
+import io.braid.broker.shard.replica.LogComparison;
+import io.braid.controller.Command;
+import io.braid.controller.MetadataVersion;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
+import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Actor;
+import io.braid.simulation.cluster.AdminChanges;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+
+/** Forces the election of the best replica, if a shard waits although all replicas have reported and every surviving disk is back. */
+final class ElectionOperator extends Actor {
+    private static final long POLL_MS = 1_000;
+
+    /** Leaves time for the replicas to copy entries from each other. */
+    private static final long TIMEOUT_MS = 5_000;
+
+    private final Supplier<ClusterImage> newest;
+    private final IntFunction<SurvivingCopies> copies;
+
+    /** The time since which the comparisons of all logs of a shard have elected nobody. */
+    private final Map<ShardImage, Long> undecidedMs = new HashMap<>();
+
+    ElectionOperator(Cluster cluster, Supplier<ClusterImage> newest, IntFunction<SurvivingCopies> copies) {
+        super(cluster);
+        this.newest = newest;
+        this.copies = copies;
+        cluster.probes.after("broker.shard.replica.LogComparison.decide", (machine, call, result) -> {
+            ShardImage shard = call.argument(ShardImage.class);
+            LogComparison.Outcome outcome = (LogComparison.Outcome) result;
+            if (outcome.election().isPresent() || outcome.reason().contains("unavailable")) {
+                undecidedMs.remove(shard);
+            } else {
+                undecidedMs.putIfAbsent(shard, world.nowMs());
+            }
+        });
+    }
+
+    void watch() throws InterruptedException {
+        SeededRandom random = world.random("forced elections");
+        while (true) {
+            Thread.sleep(POLL_MS);
+            for (ShardImage shard : newest.get().shards()) {
+                if (world.nowMs() - undecidedMs.getOrDefault(shard, world.nowMs()) > TIMEOUT_MS
+                        && shard.replicas().stream().map(cluster::machine).allMatch(Machine::isServing)) {
+                    elect(shard, copies.apply(shard.id()).best(shard), random);
+                }
+            }
+        }
+    }
+
+    private void elect(ShardImage shard, Optional<Integer> best, SeededRandom random) throws InterruptedException {
+        if (newest.get().metadataVersion() < MetadataVersion.FORCED_ELECTIONS) {
+            try (Admin admin =
+                    Admin.create(cluster.clientSettings("request.timeout.ms=5000", "default.api.timeout.ms=5000"))) {
+                new AdminChanges(world, admin)
+                        .setFeature(
+                                MetadataFeature.BRAID_NAME,
+                                MetadataVersion.FORCED_ELECTIONS,
+                                FeatureUpdate.UpgradeType.UPGRADE);
+            }
+        } else if (best.isPresent()) {
+            world.check(
+                    copies.apply(shard.id()).isComplete(best.get())
+                            || UncleanElections.isExpendable(newest.get(), shard),
+                    "replicas combine their entries",
+                    () -> "only several replicas together have all entries of " + shard);
+            cluster.topics.submit(new Command.ElectReplica(shard.id(), shard.version(), best.get()), random);
+        }
+    }
+}

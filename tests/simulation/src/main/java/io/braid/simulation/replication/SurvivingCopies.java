@@ -1,0 +1,182 @@
+package io.braid.simulation.replication;
+
+import io.braid.image.ShardImage;
+import io.braid.log.SharedLog;
+import io.braid.log.inspect.InspectedEntry;
+import io.braid.simulation.cluster.Actor;
+import io.braid.simulation.cluster.Cluster;
+import io.braid.simulation.cluster.Machine;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+
+/** Knows which disks have each committed entry of one shard. It excuses an entry only if faults have destroyed all its copies. */
+final class SurvivingCopies extends Actor {
+    private final CommittedLog committed;
+    private final Supplier<Optional<ShardImage>> shard;
+    private final Map<Integer, DiskCopy> mounted = new TreeMap<>();
+    private final Map<Integer, DiskCopy> unmounted = new TreeMap<>();
+
+    /** Whether a fault other than a lost page cache has ever struck a replica. */
+    private boolean damaged;
+
+    /** The commit LSN before the last loss. Leaders of any later epoch may still send it to their followers. */
+    long forgottenLsn;
+
+    SurvivingCopies(Cluster cluster, CommittedLog committed, Supplier<Optional<ShardImage>> shard) {
+        super(cluster);
+        this.committed = committed;
+        this.shard = shard;
+    }
+
+    void onOpened(Machine machine, SharedLog log) {
+        DiskCopy copy = mounted.computeIfAbsent(machine.id, id -> new DiskCopy(committed, log));
+        if (!copy.isOf(log)) {
+            boolean harmed = copy.isHarmed();
+            long certainLsn = copy.isCorrupt() ? 0 : copy.safeLsn();
+            copy.onOpened(log);
+            if (harmed) {
+                world.checkAlways(
+                        copy.possibleLsn() >= certainLsn,
+                        "flushed entries survive a power failure",
+                        () -> machine + " has recovered " + copy.possibleLsn() + " of " + certainLsn + " entries of "
+                                + shard.get());
+                excuseDestroyed();
+            }
+        }
+    }
+
+    /** Forgets the replicas that have moved away, because their brokers delete them. */
+    void onChanged(ShardImage now) {
+        Stream.concat(mounted.entrySet().stream(), unmounted.entrySet().stream())
+                .filter(copy -> !now.replicas().contains(copy.getKey()))
+                .forEach(copy -> copy.getValue().onDeleted());
+    }
+
+    void onCacheLost(Machine machine) {
+        on(machine.id).ifPresent(DiskCopy::onCacheLost);
+    }
+
+    void onDamaged(Machine machine) {
+        damaged = true;
+        on(machine.id).ifPresent(DiskCopy::onDamaged);
+    }
+
+    void onDeleted(Machine machine) {
+        damaged = true;
+        on(machine.id).ifPresent(DiskCopy::onDeleted);
+        excuseDestroyed();
+    }
+
+    void onCorrupted(Machine machine, List<InspectedEntry> entries, BooleanSupplier lasts) {
+        onDamaged(machine);
+        on(machine.id).ifPresent(copy -> copy.onCorrupted(entries.stream().flatMapToLong(committed::lsnsOf), lasts));
+        excuseDestroyed();
+    }
+
+    Runnable onUnmounted(Machine machine) {
+        on(machine.id).ifPresent(copy -> unmounted.put(machine.id, mounted.remove(machine.id)));
+        return () -> {
+            on(machine.id).ifPresent(DiskCopy::onDeleted);
+            Optional.ofNullable(unmounted.remove(machine.id)).ifPresent(copy -> mounted.put(machine.id, copy));
+            damaged = true;
+            excuseDestroyed();
+        };
+    }
+
+    /** With fsync, an election need not wait for an unmounted disk whose newer entries were acknowledged without one. */
+    void onCompared(ShardImage now) {
+        long lsn = on(now.leader()).map(DiskCopy::possibleLsn).orElse(0L);
+        if (cluster.fsyncs()
+                && !unmounted.isEmpty()
+                && (UncleanElections.isExpendable(cluster.image(), now) || !committed.hasBatchFrom(lsn))) {
+            excuseFrom(lsn);
+        }
+    }
+
+    /** Excuses the entries that a forced election gives up. A fault can also strike the replica after the operator's choice. */
+    void onChosen(int broker) {
+        excuseFrom(on(broker).map(DiskCopy::safeLsn).orElse(0L));
+        excuse(missingFrom(on(broker).stream().toList()));
+    }
+
+    /** Returns the replica that lacks the fewest committed entries, unless a better one may be unmounted. */
+    Optional<Integer> best(ShardImage now) {
+        return now.replicas().stream()
+                .min(Comparator.comparing(
+                        id -> missingFrom(on(id).stream().toList()).size()))
+                .filter(id -> unmounted.isEmpty());
+    }
+
+    boolean isComplete(int broker) {
+        return missingFrom(on(broker).stream().toList()).isEmpty();
+    }
+
+    /** Describes the corruption that the replicas have not repaired yet. */
+    Stream<String> unrepaired(ShardImage now) {
+        return now.replicas().stream().flatMap(id -> on(id).filter(DiskCopy::isCorrupt).stream()
+                .map(copy -> "broker " + id + " to repair LSNs " + copy.corruptLsns() + " of " + now));
+    }
+
+    private Optional<DiskCopy> on(int broker) {
+        return Optional.ofNullable(mounted.get(broker));
+    }
+
+    private void excuseDestroyed() {
+        List<DiskCopy> copies = Stream.concat(mounted.values().stream(), unmounted.values().stream())
+                .toList();
+        excuseFrom(copies.stream().mapToLong(DiskCopy::possibleLsn).max().orElse(0));
+        excuse(missingFrom(copies));
+    }
+
+    private List<Long> missingFrom(List<DiskCopy> copies) {
+        LongPredicate held = copies.stream().map(DiskCopy::entries).reduce(lsn -> false, LongPredicate::or);
+        return LongStream.range(0, committed.endLsn())
+                .filter(held.negate())
+                .boxed()
+                .toList();
+    }
+
+    private void excuseFrom(long lsn) {
+        if (lsn < committed.endLsn()) {
+            excuse(LongStream.range(lsn, committed.endLsn()).boxed().toList());
+            forgottenLsn = Math.max(forgottenLsn, committed.endLsn());
+            committed.truncate(lsn);
+        }
+    }
+
+    /** With fsync, a power failure may destroy only entries that no client relies on, so it excuses nothing. */
+    private void excuse(List<Long> lsns) {
+        if (lsns.isEmpty() || shard.get().isEmpty()) {
+            return;
+        }
+        world.log("no disk has " + lsns.size() + " entries from LSN " + lsns.get(0) + " of "
+                + shard.get().get());
+        if ((damaged || !cluster.fsyncs())
+                && !lsns.stream().allMatch(committed::startsEpoch)
+                && !UncleanElections.isExpendable(cluster.image(), shard.get().get())) {
+            lsns.forEach(lsn -> committed.batchAt(lsn).ifPresent(this::excuse));
+            world.onDataLost();
+        }
+    }
+
+    private void excuse(CommittedLog.Batch batch) {
+        boolean shared = cluster.ledger.sharedNames().stream()
+                .flatMap(name -> cluster.image().topic(name).stream())
+                .anyMatch(topic -> topic.id().equals(batch.topicId()));
+        if (shared && !batch.records().isControlBatch()) {
+            for (Record record : batch.records()) {
+                cluster.ledger.onDestroyed(record.hasValue() ? Utils.utf8(record.value()) : "");
+            }
+        }
+    }
+}
