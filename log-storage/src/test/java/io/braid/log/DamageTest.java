@@ -242,6 +242,16 @@ class DamageTest {
     }
 
     @Test
+    void followerThatIsBeyondACorruptEntryCatchesUp() throws IOException {
+        try (LogFixture log = write("log")) {
+            flipBatch(log, 42, -8);
+            EntryRun run = new EntryReader().read(log.log.entries(), 43, 1 << 20, LogFixture.ALLOC);
+            run.release();
+            assertThat(run.endLsn()).isEqualTo(56);
+        }
+    }
+
+    @Test
     void readEndsBeforeACorruptBatchAndTheNextReadNamesIt() throws IOException {
         try (LogFixture log = write("log")) {
             log.readAll(0);

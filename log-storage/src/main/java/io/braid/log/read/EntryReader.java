@@ -153,7 +153,7 @@ public final class EntryReader {
         documentEnd = endOfDocument;
     }
 
-    /** Finds an entry by scanning from the preceding mark. */
+    /** Finds an entry by scanning from the preceding mark. It skips corrupt entries, which a follower beyond them does not need. */
     private void seek(EntryView.Extent extent, SegmentFile file, long wanted, int logTag) throws IOException {
         int mark = marks.floorLsn(wanted);
         if (mark >= 0 && marks.lsn(mark) == wanted) {
@@ -162,8 +162,7 @@ public final class EntryReader {
         }
         long from = mark < 0 ? 0 : marks.position(mark);
         EntryScanner scanner = new EntryScanner(file.reader(), logTag, from, SEEK_WINDOW_BYTES);
-        while (scanner.next(EntryScanner.ANY_LSN) == EntryScanner.Step.ENTRY
-                && scanner.endPosition() <= extent.endPosition()) {
+        while (scanner.nextValid() && scanner.endPosition() <= extent.endPosition()) {
             ByteBuffer buffer = scanner.buffer();
             if (EntryHeader.lsn(buffer, scanner.header()) == wanted
                     && !EntryHeader.isTruncation(buffer, scanner.header())) {
