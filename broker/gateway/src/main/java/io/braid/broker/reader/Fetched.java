@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -60,6 +61,9 @@ public record Fetched(
         ByteBuffer copy = response.records() instanceof FetchedRecords records
                 ? copy(records, isLarge ? BatchHeader.SIZE : records.sizeInBytes())
                 : ByteBuffer.allocate(0);
+        if (!isLarge) {
+            verify(response.partitionIndex(), copy);
+        }
         return new Fetched(
                 response.partitionIndex(),
                 Errors.forCode(response.errorCode()),
@@ -69,6 +73,19 @@ public record Fetched(
                 response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
                 response.logStartOffset(),
                 response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN);
+    }
+
+    /** A leader sends batches that were just written without verifying them, and readers of decoded records cannot. */
+    private static void verify(int partition, ByteBuffer batches) {
+        for (int at = batches.position();
+                at + BatchHeader.SIZE <= batches.limit();
+                at += BatchHeader.sizeInBytes(batches, at)) {
+            int size = BatchHeader.sizeInBytes(batches, at);
+            if (size < BatchHeader.SIZE || size > batches.limit() - at || !BatchHeader.verifyCrc(batches, at, size)) {
+                throw new KafkaStorageException("the batch at offset " + BatchHeader.baseOffset(batches, at)
+                        + " of partition " + partition + " is corrupt on disk");
+            }
+        }
     }
 
     /** Returns whether an event loop may decode a response, because its records are few, in memory and not compressed. */

@@ -92,6 +92,25 @@ class CorruptReadsTest {
     }
 
     @Test
+    void largeBatchThatWasJustWrittenIsVerifiedForHttp(@TempDir Path data) throws Exception {
+        try (TestNode fresh = TestNode.start(data);
+                Admin admin = fresh.admin()) {
+            admin.createTopics(List.of(new NewTopic("bank.accounts", 1, (short) 1)))
+                    .all()
+                    .get();
+            TestHttpClient client = new TestHttpClient(fresh.adminAddress());
+            assertThat(client.post(RECORDS, "{'value':'balance=100" + "0".repeat(6000) + "'}")
+                            .status())
+                    .isEqualTo(200);
+            flip(data);
+
+            assertThat(client.get(RECORDS + "?from=0").text())
+                    .contains("corrupt on disk")
+                    .doesNotContain("balance");
+        }
+    }
+
+    @Test
     void pageEndsBeforeTheBatchAndTheNextPageNamesIt() throws Exception {
         assertThat(http.get(RECORDS + "?from=0").text()).contains("before").doesNotContain("balance", "after");
         assertThat(http.get(RECORDS + "?from=2").text()).contains("after");
