@@ -394,8 +394,8 @@ public final class BraidNode implements AutoCloseable {
 
     private void serveBroker(List<MetaProperties> metas, RestartEvidence evidence, NodeMetrics metrics)
             throws NodeStartException, IOException, InterruptedException {
-        broker.serve();
         int id = config.node().nodeId();
+        broker.serve(evidence);
         metrics.unverifiedLogs()
                 .add(UnverifiedLogs.report(evidence, metadata().image(), id).size());
         for (MetaProperties meta : metas) {

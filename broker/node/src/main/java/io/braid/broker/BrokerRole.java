@@ -124,9 +124,11 @@ final class BrokerRole implements AutoCloseable {
     }
 
     /** Waits for registration and recovery, and then starts to serve clients. */
-    void serve() throws IOException, InterruptedException {
+    void serve(RestartEvidence evidence) throws IOException, InterruptedException {
         await(session.ready(), "register with the controllers in controller.quorum.voters");
         seen.check(session.image().clusterId(), session.brokerEpoch());
+        UnverifiedLogs.requireCurrent(
+                evidence, session.image(), components.node().id());
         metadata.bind(session);
         await(recovered, "recover");
         ImageFollower follower = components.follower();

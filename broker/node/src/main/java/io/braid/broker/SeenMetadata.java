@@ -44,9 +44,10 @@ final class SeenMetadata implements Component {
         if (files.stream().anyMatch(file -> read(file, clusterId) >= brokerEpoch)) {
             // Each registration advances the controllers, so repeated starts would pass eventually.
             write(clusterId, Long.MAX_VALUE);
-            throw new IOException("the controllers have older metadata than this broker has applied, so it would delete"
-                    + " the newer topics and replicas; start the controllers with their latest data or accept that loss,"
-                    + " and then delete " + files);
+            throw new IOException(
+                    "this or an earlier start found that the controllers have older metadata than this broker has applied, so it would delete"
+                            + " the newer topics and replicas; start the controllers with their latest data or accept that loss,"
+                            + " and then delete " + files);
         }
         var unused =
                 thread.scheduleWithFixedDelay(this::save, SAVE_INTERVAL_MS, SAVE_INTERVAL_MS, TimeUnit.MILLISECONDS);

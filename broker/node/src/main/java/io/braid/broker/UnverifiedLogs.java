@@ -29,16 +29,35 @@ final class UnverifiedLogs {
 
     private UnverifiedLogs() {}
 
+    /**
+     * Throws if a directory is an old copy, and no other replica is known to have its newer records. Must precede the first image,
+     * because the broker would reuse their offsets.
+     */
+    static void requireCurrent(RestartEvidence evidence, ClusterImage image, int brokerId) throws IOException {
+        boolean holdsLastCopies = image.shards().stream()
+                .anyMatch(shard -> shard.replicas().equals(List.of(brokerId))
+                        || (shard.isr().isEmpty() && shard.lastKnownLeader() == brokerId));
+        for (int i = 0; holdsLastCopies && i < evidence.directories().size(); i++) {
+            LogDirectory directory = evidence.directories().get(i);
+            long epoch = evidence.metas().get(i).brokerEpoch();
+            String saved = image.config(RESOURCE, Integer.toString(brokerId))
+                    .getOrDefault(directory.directoryId().toString(), "-1");
+            if (epoch >= 0 && epoch < Long.parseLong(saved)) {
+                throw new IOException(
+                        directory.path() + " is older than this broker's previous start, and no other replica"
+                                + " may have the newer records; put the current disk back, or accept their loss by deleting "
+                                + directory.path().resolve("meta.properties"));
+            }
+        }
+    }
+
     /** Logs and returns the shards. Call before the directories save the new broker epoch. */
     static List<Integer> report(RestartEvidence evidence, ClusterImage image, int brokerId) throws IOException {
         List<Integer> all = new ArrayList<>();
         for (int i = 0; i < evidence.directories().size(); i++) {
             LogDirectory directory = evidence.directories().get(i);
-            long epoch = evidence.metas().get(i).brokerEpoch();
-            boolean outdated = epoch
-                    < Long.parseLong(image.config(RESOURCE, Integer.toString(brokerId))
-                            .getOrDefault(directory.directoryId().toString(), "-1"));
-            if (epoch < 0 || !(outdated || directory.witness().isUnverified())) {
+            if (evidence.metas().get(i).brokerEpoch() < 0
+                    || !directory.witness().isUnverified()) {
                 continue;
             }
             // The directory may be older than the first append to a shard, so a shard without files is no exception.
@@ -56,12 +75,9 @@ final class UnverifiedLogs {
             }
             if (!shards.isEmpty()) {
                 LOG.warn(
-                        "event=sole_replica_unverified directory={} shards=\"{}\" reason=\"{}, so these shards may lack acknowledged records\"",
+                        "event=sole_replica_unverified directory={} shards=\"{}\" reason=\"the directory has neither a clean shutdown nor a witness, so these shards may lack acknowledged records\"",
                         directory.path(),
-                        shards,
-                        outdated
-                                ? "the directory is older than the broker's previous start"
-                                : "the directory has neither a clean shutdown nor a witness");
+                        shards);
             }
             all.addAll(shards);
         }

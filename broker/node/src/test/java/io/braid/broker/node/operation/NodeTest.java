@@ -262,7 +262,7 @@ class NodeTest {
     }
 
     @Test
-    void outdatedOrUnverifiedDiskOfAnOnlyReplicaIsReported() throws Exception {
+    void outdatedDiskOfAnOnlyReplicaIsRefusedAndAnUnverifiedOneIsReported() throws Exception {
         Path meta = data.resolve("meta.properties");
         try (TestNode node = TestNode.start(data)) {
             create(node, "t", 1);
@@ -275,9 +275,12 @@ class NodeTest {
         }
 
         Files.write(meta, outdated);
-        try (TestNode node = TestNode.start(data)) {
-            assertThat(get(node, "/metrics").body()).containsPattern("missing_log_elections_total [1-9]");
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> TestNode.start(data))
+                    .hasMessageContaining("is older than this broker's previous start");
         }
+        Files.delete(meta);
+        TestNode.start(data).close();
         Files.delete(data.resolve("clean"));
         try (TestNode node = TestNode.start(data)) {
             assertThat(get(node, "/v1/overview").body()).contains("BraidElectedWithoutLog");
