@@ -9,7 +9,7 @@ import java.util.List;
  * @param epochs the latest leader epochs in the log, newest first
  * @param hasGap whether entries are missing before the end of the log; without epochs, the entire log is missing
  * @param loss what the replica may have held beyond this log
- * @param removedEndLsn the end of the committed entries in files that were removed or replaced, or 0
+ * @param removedEndLsn the end of the committed entries that the log has lost, or 0
  */
 public record ReplicaLog(
         int brokerId,

@@ -102,7 +102,6 @@ public final class SharedLog implements AutoCloseable {
     private long firstPollMs = Long.MAX_VALUE;
     private long confirmedLsn; // The commit LSN that the replica has reported since the log was opened.
     private boolean deleted;
-    private boolean lacksFiles;
 
     /**
      * Recovers the log.
@@ -369,11 +368,6 @@ public final class SharedLog implements AutoCloseable {
     /** Returns whether the log's directory was deleted, or its files end before entries that were committed and flushed. */
     public boolean lacksCommittedEntries() {
         return deleted || nextLsn() < commitMark.lsn();
-    }
-
-    /** Returns whether files with committed entries were removed or replaced by older ones, so that they may still exist elsewhere. */
-    public boolean lacksFiles() {
-        return lacksFiles && lacksCommittedEntries();
     }
 
     /** Durably forgets the entries that the log lacks, because the shard has continued. Blocks only if there are any. */
@@ -706,11 +700,10 @@ public final class SharedLog implements AutoCloseable {
 
     private Optional<LostEntries> missingEntries(long nextLsn) {
         deleted &= nextLsn == 0;
-        lacksFiles = deleted || nextLsn < commitMark.lsn();
         if (deleted) {
             return Optional.of(new LostEntries(0, 0, "the shard's directory was deleted"));
         }
-        if (!lacksFiles) {
+        if (nextLsn >= commitMark.lsn()) {
             return Optional.empty();
         }
         String reason = "the log ends before its committed entries, so files were deleted or replaced by older ones";

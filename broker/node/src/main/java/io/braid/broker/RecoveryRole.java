@@ -35,7 +35,7 @@ final class RecoveryRole implements Component {
         LongAdder unverified = node.metrics().unverifiedLogs();
         node.metrics().bind(Metric.MISSING_LOG_ELECTIONS, () -> recovery.missingLogElections() + unverified.sum());
         node.metrics().bind(Metric.REPLICAS_REFUSING, () -> shards.refusing().size());
-        node.metrics().bind(Metric.REPLICAS_DAMAGED, () -> repair.unrepaired().size());
+        node.metrics().bind(Metric.REPLICAS_DAMAGED, () -> shards.damaged().size());
     }
 
     @Override
@@ -54,7 +54,7 @@ final class RecoveryRole implements Component {
         List<HealthIssue> refusals = shards.refusing().stream()
                 .map(id -> ReplicaIssues.refusing(node.id(), id))
                 .toList();
-        List<HealthIssue> damage = repair.unrepaired().entrySet().stream()
+        List<HealthIssue> damage = shards.damaged().entrySet().stream()
                 .map(log -> ReplicaIssues.damaged(
                         node.id(),
                         log.getKey(),

@@ -182,7 +182,7 @@ class LostDisksTest {
         Files.move(data.resolve("old"), shardDirectory());
 
         cluster.startAll();
-        awaitHealth("the shard's files were deleted or replaced on brokers [1]");
+        awaitHealth("the shard's files were deleted, replaced or corrupted on brokers [1]");
 
         cluster.stop(1);
         DurableFiles.deleteTree(shardDirectory());
@@ -198,7 +198,7 @@ class LostDisksTest {
         Files.move(shardDirectory(), data.resolve("files"));
         for (int restart = 0; restart < 2; restart++) {
             cluster.start(1);
-            awaitHealth("the shard's files were deleted or replaced on brokers [1]");
+            awaitHealth("the shard's files were deleted, replaced or corrupted on brokers [1]");
             cluster.stop(1);
         }
 

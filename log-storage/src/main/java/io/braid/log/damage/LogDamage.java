@@ -7,6 +7,7 @@ import io.braid.log.disk.IoTask;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.entry.EntryHeader;
 import io.braid.log.files.LogContext;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.segment.Segment;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /**
  * The known corruption in a log's local segments. Thread-safe.
@@ -48,6 +50,7 @@ public final class LogDamage {
     private final Object checking = new Object();
 
     private Optional<String> loss = Optional.empty();
+    private volatile boolean beyondRepair;
     private Segment lastSuspect;
     private long lastSuspectMs;
 
@@ -150,6 +153,7 @@ public final class LogDamage {
 
     private synchronized void onIntact(Segment segment) {
         if (found.remove(segment) != null) {
+            beyondRepair = false;
             segment.onRepaired();
         }
     }
@@ -168,11 +172,33 @@ public final class LogDamage {
         if (bytes.remaining() != batch.at().sizeBytes() || !batch.at().isIntact(bytes, 0)) {
             return false;
         }
+        return overwrite(batch, bytes, true);
+    }
+
+    /**
+     * Gives up the records of a corrupt batch, and keeps its offsets. Returns whether it is no longer listed. Blocks.
+     *
+     * @param deleted whether the batch is below its log start offset, so that no client will read it
+     */
+    public boolean discard(DamagedBatch batch, boolean deleted) throws IOException {
+        return (deleted || EmptyBatch.isReadable(batch.at())) && overwrite(batch, EmptyBatch.of(batch.at()), false);
+    }
+
+    /** Records whether the last attempt at a repair has found no intact copy. */
+    public void beyondRepair(boolean failed) {
+        beyondRepair = failed;
+    }
+
+    public boolean isBeyondRepair() {
+        return beyondRepair && isDamaged();
+    }
+
+    private boolean overwrite(DamagedBatch batch, ByteBuffer bytes, boolean isCopy) throws IOException {
         whileOpen.run(() -> {
             synchronized (checking) {
                 Segment segment = segmentOf(batch).orElse(null);
-                if (segment != null && (!segment.isCompacted() || resembles(segment, batch.at(), bytes))) {
-                    DurableFiles.overwrite(segment.file().path(), batch.at().position(), bytes);
+                if (segment != null && (!isCopy || !segment.isCompacted() || resembles(segment, batch.at(), bytes))) {
+                    write(segment, batch.at().position(), bytes);
                     if (!removeUnlessLast(segment, batch)) {
                         check(segment);
                     }
@@ -180,6 +206,26 @@ public final class LogDamage {
             }
         });
         return segmentOf(batch).isEmpty();
+    }
+
+    /** An entry's header covers its batch's CRC, so an empty batch also needs a new checksum in an intact header. */
+    private void write(Segment segment, long position, ByteBuffer batch) throws IOException {
+        Path file = segment.file().path();
+        if (BatchHeader.count(batch, 0) == 0 && !segment.isSorted() && !segment.isCompacted()) {
+            ByteBuffer entry = ByteBuffer.allocate(EntryHeader.SIZE + batch.remaining());
+            try (RangeReader reader = segment.file().store().open(file)) {
+                reader.read(entry, position - EntryHeader.SIZE);
+            }
+            if (EntryHeader.plausible(entry.clear(), 0)
+                    && EntryHeader.crcCoverage(entry, 0) == EntryHeader.SIZE + BatchHeader.CRC_COVERED_FROM
+                    && EntryHeader.verifyCrc(entry, 0, new CRC32C())) {
+                entry.put(EntryHeader.SIZE, batch, 0, batch.remaining());
+                EntryHeader.restamp(entry, 0, logTag.getAsInt(), EntryHeader.forced(entry, 0), new CRC32C());
+                DurableFiles.overwrite(file, position - EntryHeader.SIZE, entry);
+                return;
+            }
+        }
+        DurableFiles.overwrite(file, position, batch);
     }
 
     private synchronized Optional<Segment> segmentOf(DamagedBatch batch) {

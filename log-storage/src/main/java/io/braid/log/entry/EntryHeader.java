@@ -124,7 +124,7 @@ public final class EntryHeader {
      * Sets this log's tag and flushed position in an entry from another log, and recomputes the CRC. The buffer must
      * hold all bytes that the CRC covers.
      */
-    static void restamp(ByteBuffer target, int at, int logTag, long forced, CRC32C crc) {
+    public static void restamp(ByteBuffer target, int at, int logTag, long forced, CRC32C crc) {
         target.putInt(at + LOG_TAG, logTag);
         target.putLong(at + FORCED, forced);
         crc.reset();

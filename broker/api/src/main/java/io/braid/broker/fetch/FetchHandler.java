@@ -429,10 +429,11 @@ public final class FetchHandler implements ApiHandler {
     /** Lets clients retry silently while another replica can take over. Otherwise, they report the error to their applications. */
     private void reportCorruption(FetchResponseData.PartitionData data, int shardId, String description) {
         CorruptionTag.add(data, description);
-        if (service.image()
-                .shard(shardId)
-                .filter(shard -> shard.isr().size() <= 1)
-                .isPresent()) {
+        if (service.shards().isBeyondRepair(shardId)
+                || service.image()
+                        .shard(shardId)
+                        .filter(shard -> shard.isr().size() <= 1)
+                        .isPresent()) {
             data.setErrorCode(Errors.CORRUPT_MESSAGE.code());
         }
     }

@@ -28,7 +28,8 @@ public final class ReplicaIssues {
                 "shard " + shardId + " on broker " + brokerId,
                 "the log is corrupt and has not been repaired: " + named,
                 (replicated ? "start the brokers that have the other replicas; if none is intact, " : "")
-                        + "restore the records with braid topics restore, or give them up with braid topics trim");
+                        + "restore the records with braid topics restore, or give them up with braid shards elect "
+                        + shardId + " --unclean --replica " + brokerId);
     }
 
     public static HealthIssue refusing(int brokerId, int shardId) {

@@ -9,10 +9,10 @@ import io.braid.broker.peer.ReplicaBatchResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.LogComparison;
+import io.braid.controller.ElectionHistory;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
-import io.braid.log.SharedLog;
 import io.braid.log.damage.DamagedBatch;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.table.PartitionKey;
@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Repairs this broker's damaged logs from other replicas. It first replaces single batches, which also works if every replica is
  * damaged somewhere. If that is not enough and an in-sync replica is intact, the damaged one gives up its leadership and its place
- * in the ISR, and copies the leader's log. Its files stay until that copy is verified. Thread-safe.
+ * in the ISR, and copies the leader's log. Its files stay until that copy is verified. A batch that no replica can provide stays
+ * corrupt until it is deleted, or an operator forces the election of its log. Thread-safe.
  */
 public final class ReplicaRepair implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
@@ -52,7 +53,9 @@ public final class ReplicaRepair implements Component {
     private final Executor disk;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<Integer> replacing = ConcurrentHashMap.newKeySet();
-    private final Set<Integer> harmless = ConcurrentHashMap.newKeySet();
+
+    /** The forced epoch of each damaged shard when its damage was found. */
+    private final Map<Integer, Integer> forcedEpochs = new ConcurrentHashMap<>();
 
     /** @param disk runs the reads and writes of batches */
     public ReplicaRepair(int self, MetadataSource metadata, Shards shards, PeerCalls peers, Executor disk) {
@@ -101,7 +104,7 @@ public final class ReplicaRepair implements Component {
         ClusterImage image = metadata.image();
         Map<Integer, LogDamage> damaged = shards.replication().damaged();
         replacing.stream().filter(id -> !damaged.containsKey(id)).forEach(id -> replace(id, false));
-        harmless.retainAll(damaged.keySet());
+        forcedEpochs.keySet().retainAll(damaged.keySet());
         damaged.forEach((id, damage) -> {
             ShardImage shard = image.shard(id).orElse(null);
             if (shard != null && shard.replicas().contains(self) && inFlight.add(id)) {
@@ -109,16 +112,16 @@ public final class ReplicaRepair implements Component {
                         .filter(broker ->
                                 broker != self && LogComparison.isRunning(image, broker) && repairs(image, broker))
                         .toList();
-                var unused = patchAll(id, damage, others)
+                var unused = patchAll(id, damage, others, isLossAccepted(image, shard))
                         .thenCompose(patched -> damage.needsCopy() || !patched
                                 ? mayReplace(shard, others)
+                                        .whenComplete(
+                                                (wanted, failure) -> damage.beyondRepair(Boolean.FALSE.equals(wanted)))
                                 : CompletableFuture.completedFuture(false))
                         .thenCompose(wanted -> wanted && shard.leader() == self && !replacing.contains(id)
                                 ? shards.quiesce(List.of(id), QUIESCE_MS).thenApply(quiet -> true)
                                 : CompletableFuture.completedFuture(wanted))
                         .thenAccept(wanted -> replace(id, wanted))
-                        .thenCompose(done -> shards.inspect(id, ReplicaRepair::hasOnlyDeletedDamage))
-                        .thenApply(deleted -> deleted.orElse(false) ? harmless.add(id) : harmless.remove(id))
                         .whenComplete((done, failure) -> inFlight.remove(id));
             }
         });
@@ -131,30 +134,16 @@ public final class ReplicaRepair implements Component {
                         range -> range.name().equals(MetadataVersion.FEATURE) && range.max() >= MetadataVersion.REPAIR);
     }
 
-    /** Returns the damaged logs, except for those whose corrupt records have all been deleted. */
-    public Map<Integer, LogDamage> unrepaired() {
-        Map<Integer, LogDamage> damaged = shards.replication().damaged();
-        damaged.keySet().removeAll(harmless);
-        return damaged;
-    }
-
-    private static boolean hasOnlyDeletedDamage(SharedLog log) {
-        List<DamagedBatch> batches = log.damage().batches(BATCHES_PER_ATTEMPT);
-        return !log.damage().needsCopy()
-                && batches.size() < BATCHES_PER_ATTEMPT
-                && batches.stream().allMatch(batch -> {
-                    PartitionKey key = batch.partition();
-                    int row = log.partitions().find(key.idMsb(), key.idLsb(), key.partition());
-                    return row < 0 || batch.lastOffset() < log.partitions().logStartOffset(row);
-                });
-    }
-
     /** Returns false if no replica could provide one of the batches. */
-    private CompletableFuture<Boolean> patchAll(int shardId, LogDamage damage, List<Integer> donors) {
+    private CompletableFuture<Boolean> patchAll(
+            int shardId, LogDamage damage, List<Integer> donors, boolean lossAccepted) {
         CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
         for (DamagedBatch batch : damage.batches(BATCHES_PER_ATTEMPT)) {
-            all = all.thenCompose(soFar ->
-                    any(donors, donor -> patch(shardId, damage, batch, donor)).thenApply(patched -> soFar && patched));
+            all = all.thenCompose(soFar -> any(donors, donor -> patch(shardId, damage, batch, donor))
+                    .thenCompose(patched -> patched
+                            ? CompletableFuture.completedFuture(true)
+                            : discard(shardId, damage, batch, lossAccepted))
+                    .thenApply(patched -> soFar && patched));
         }
         return all;
     }
@@ -178,6 +167,40 @@ public final class ReplicaRepair implements Component {
                             } catch (IOException e) {
                                 LOG.warn("event=batch_not_repaired shard={} batch=\"{}\"", shardId, batch, e);
                                 return false;
+                            }
+                        },
+                        disk);
+    }
+
+    /** Returns whether an election was forced since the last attempt, and has chosen this log with its known damage. */
+    private boolean isLossAccepted(ClusterImage image, ShardImage shard) {
+        int forced = ElectionHistory.forcedEpoch(image, shard);
+        Integer before = forcedEpochs.put(shard.id(), forced);
+        return image.metadataVersion() >= MetadataVersion.FORCED_ELECTIONS
+                && before != null
+                && before < forced
+                && shard.leader() == self;
+    }
+
+    /** Empties a batch that no replica can provide, if its records were deleted or an operator has accepted their loss. */
+    private CompletableFuture<Boolean> discard(
+            int shardId, LogDamage damage, DamagedBatch batch, boolean lossAccepted) {
+        return shards.replication()
+                .isDeleted(shardId, batch)
+                .thenApplyAsync(
+                        deleted -> {
+                            try {
+                                boolean discarded = (deleted || lossAccepted) && damage.discard(batch, deleted);
+                                if (discarded) {
+                                    LOG.warn(
+                                            "event=batch_discarded shard={} batch=\"{}\" deleted={}",
+                                            shardId,
+                                            batch,
+                                            deleted);
+                                }
+                                return discarded;
+                            } catch (IOException e) {
+                                throw new UncheckedIOException(e);
                             }
                         },
                         disk);

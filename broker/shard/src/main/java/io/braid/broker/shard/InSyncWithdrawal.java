@@ -22,7 +22,7 @@ public final class InSyncWithdrawal {
     private static final long RETRY_MS = 1000;
 
     private final int brokerId;
-    private final boolean lostFiles;
+    private final boolean lostCommitted;
     private boolean lostEntries;
     private boolean failed;
     private boolean full;
@@ -35,11 +35,11 @@ public final class InSyncWithdrawal {
      * Creates the state of one replica.
      *
      * @param lostEntries whether the log was opened without entries that it had acknowledged
-     * @param lostFiles whether it lacks files or is empty now, so that even the only replica of a shard must not simply continue
+     * @param lostCommitted whether it ends before entries that it knew to be committed, so that even the only replica of a shard must not simply continue
      */
-    public InSyncWithdrawal(int brokerId, boolean lostEntries, boolean lostFiles) {
+    public InSyncWithdrawal(int brokerId, boolean lostEntries, boolean lostCommitted) {
         this.brokerId = brokerId;
-        this.lostFiles = lostFiles;
+        this.lostCommitted = lostCommitted;
         this.lostEntries = lostEntries;
     }
 
@@ -48,7 +48,7 @@ public final class InSyncWithdrawal {
         if (newest.isPresent() && assignment.version() < newest.get().version()) {
             return;
         }
-        if (!(assignment.replicated() || lostFiles) || !assignment.inSync().contains(brokerId)) {
+        if (!(assignment.replicated() || lostCommitted) || !assignment.inSync().contains(brokerId)) {
             lostEntries = false;
             full = false;
         }

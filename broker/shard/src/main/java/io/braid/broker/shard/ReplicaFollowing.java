@@ -62,7 +62,8 @@ final class ReplicaFollowing extends ShardComponent {
         return host.offline()
                 ? Optional.empty()
                 : replica.describeLog(hasGap())
-                        .map(described -> described.with(loss(), log.lacksFiles() ? log.markedCommitLsn() : 0));
+                        .map(described ->
+                                described.with(loss(), log.lacksCommittedEntries() ? log.markedCommitLsn() : 0));
     }
 
     private ReplicaLog.Loss loss() {

@@ -24,6 +24,11 @@ public interface ShardAccess {
     /** Like {@link #readInSlices} for removing registrations, which would leak if a full queue dropped the removal. */
     <T> void unregister(int shardId, List<T> items, Function<List<T>, Shards.ShardRead> removal, Runnable onDone);
 
+    /** Returns whether the shard's log is damaged, and no other replica can repair it now. */
+    default boolean isBeyondRepair(int shardId) {
+        return false;
+    }
+
     /** Removes one registration, even if the shard's queue is full. */
     default void unregister(int shardId, Shards.ShardRead removal) {
         unregister(shardId, List.of(removal), all -> removal, () -> {});

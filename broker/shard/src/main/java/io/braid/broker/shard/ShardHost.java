@@ -137,9 +137,7 @@ final class ShardHost {
         this.appends = new ShardAppends(this, followed);
         this.resumption = new EpochResumption(context.config().brokerId(), closed, transactions);
         this.withdrawal = new InSyncWithdrawal(
-                context.config().brokerId(),
-                log.lostEntries().isPresent(),
-                log.lacksFiles() || (log.lacksCommittedEntries() && log.nextLsn() == 0));
+                context.config().brokerId(), log.lostEntries().isPresent(), log.lacksCommittedEntries());
         this.inSync = new InSyncChanges(this, withdrawal);
         this.maintenance = new LogMaintenance(this);
         this.archive = new ShardArchiving(this);
@@ -391,7 +389,7 @@ final class ShardHost {
         return !offline && replica.leads() ? replica.leaderEpoch() : -1;
     }
 
-    ShardStatus status() {
+    ShardStatus status(String problem) {
         return new ShardStatus(
                 shardId,
                 leaderEpoch() >= 0,
@@ -400,7 +398,7 @@ final class ShardHost {
                 replica.commitLsn(),
                 replica.appendedBytes(),
                 log.lastEpoch(),
-                following.problem());
+                problem);
     }
 
     /** Runs a step once the rows that it requests are cached, possibly immediately. Keeps no order with other work. */

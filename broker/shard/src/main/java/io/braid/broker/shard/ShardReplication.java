@@ -5,12 +5,14 @@ import io.braid.broker.shard.replica.FetchResult;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.controller.ReplicaLog;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
 import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
+import io.braid.log.damage.DamagedBatch;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.entry.EntryRun;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -102,6 +105,16 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
                         : log));
     }
 
+    /** Returns why a log is not a complete replica, or "". Shard thread. */
+    String problem(ShardHost host) {
+        boolean waits = assigned.assignment(host.shardId())
+                .filter(shard -> shard.inSync().isEmpty())
+                .isPresent();
+        return waits && assigned.lacksDirectoryOf(host.shardId(), host.log().nextLsn() == 0)
+                ? "the broker has started without the shard's log directory"
+                : host.following().problem();
+    }
+
     /** Returns the shards whose replicas keep committed entries that their leaders lack. Any thread. */
     public List<Integer> refusing() {
         return hosts().filter(host -> host.following().isRefusing())
@@ -128,6 +141,22 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
                 Delivery.QUEUED,
                 false,
                 host -> !host.awaitsWithdrawal() && host.following().problem().isEmpty());
+    }
+
+    /** Returns whether the deletion of a batch's records is committed. Any thread. */
+    public CompletableFuture<Boolean> isDeleted(int shardId, DamagedBatch batch) {
+        return shards.query(shardId, Delivery.QUEUED, false, host -> {
+            ShardReplica replica = host.replica();
+            Uuid topicId = batch.partition().topicId();
+            if (host.offline()
+                    || !replica.highWatermarksKnown()
+                    || replica.isDying(topicId)
+                    || host.log().damage().needsCopy()) {
+                return false;
+            }
+            int row = replica.find(topicId, batch.partition().partition());
+            return row < 0 || batch.lastOffset() < replica.logStartOffset(row);
+        });
     }
 
     /** Makes a replica leave the ISR and then copy the leader's log, or cancels that. Any thread. */

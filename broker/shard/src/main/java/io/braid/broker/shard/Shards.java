@@ -233,6 +233,12 @@ public final class Shards implements ShardAccess, AutoCloseable {
         return Optional.ofNullable(open.find(shardId)).map(host -> host.log().scrub());
     }
 
+    @Override
+    public boolean isBeyondRepair(int shardId) {
+        ShardHost host = open.find(shardId);
+        return host != null && host.log().damage().isBeyondRepair();
+    }
+
     /** Returns a shard's key index, or empty if the shard is not on this broker. Any thread. */
     public Optional<KeyIndex> keyIndex(int shardId) {
         return Optional.ofNullable(open.find(shardId)).map(host -> host.log().keyIndex());
@@ -580,7 +586,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         call.submit(
                 open.find(shardId),
                 Delivery.CONTROL,
-                (host, respond, nowMs) -> respond.accept(Optional.of(host.status())));
+                (host, respond, nowMs) -> respond.accept(Optional.of(host.status(replication.problem(host)))));
         return result;
     }
 

@@ -2,10 +2,14 @@ package io.braid.broker.node.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import io.braid.controller.Command;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -31,8 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Damages the sealed segments of three running nodes, which have one shard with one record per batch. */
 @Timeout(180)
 class ReplicaRepairTest {
-    private static final List<String> VALUES =
-            IntStream.range(0, 30).mapToObj(i -> "record-" + i + "-end").toList();
+    private static final List<String> VALUES = IntStream.range(0, 30)
+            .mapToObj(i -> "record-" + i + "-of-the-history")
+            .toList();
 
     @TempDir
     Path data;
@@ -131,6 +138,38 @@ class ReplicaRepairTest {
 
         Waits.await("the end of the alert")
                 .until(() -> !http.get("/v1/overview").text().contains("BraidLogDamaged"));
+    }
+
+    @Test
+    void readersFailUntilAnOperatorGivesUpABatchThatIsCorruptEverywhere() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            corrupt(node, 7);
+        }
+        TestHttpClient http = new TestHttpClient(cluster.node(1).adminAddress());
+        Waits.await("the error")
+                .until(() -> http.get("/v1/topics/t/records/0/7").text().contains("CORRUPT_MESSAGE"));
+
+        ClusterImage image = NodeInternals.image(cluster.node(1).node());
+        ShardImage shard = image.shardOf(image.topic("t").orElseThrow(), 0);
+        NodeInternals.submit(
+                cluster.node(1).node(), new Command.ElectReplica(shard.id(), shard.version(), shard.leader()));
+
+        List<String> others =
+                VALUES.stream().filter(value -> !value.equals(VALUES.get(7))).toList();
+        Waits.await("the other records").untilAsserted(() -> assertThat(
+                        http.get("/v1/topics/t/records?from=earliest").text())
+                .containsSubsequence(others));
+        Waits.await("the end of the alert")
+                .until(() -> !http.get("/v1/overview").text().contains("BraidLogDamaged"));
+        try (var consumer = cluster.node(1).consumer("auto.offset.reset", "earliest")) {
+            consumer.assign(List.of(new TopicPartition("t", 0)));
+            List<Long> offsets = new ArrayList<>();
+            Waits.await("the last record").until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
+                return offsets.contains(29L);
+            });
+            assertThat(offsets).hasSize(29).doesNotContain(7L);
+        }
     }
 
     private void awaitAllRecords() {

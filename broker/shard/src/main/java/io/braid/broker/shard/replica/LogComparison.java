@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  *       the older branch, and then lost its own epoch in a power failure. The shard then waits for an operator.
  *   <li>A log with a gap cannot lead. If it is the newest, the best log without a gap first copies its last entries.
  *   <li>A missing log directory may be an unmounted disk. The shard waits for it, unless the last ISR member's log is whole.
- *   <li>If files with the only copy of committed entries were removed, only an operator can let the shard continue.
+ *   <li>If the only copy of the newest committed entries is gone, only an operator can let the shard continue.
  *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
  *       disks, which the metadata does not keep.
  * </ul>
@@ -96,7 +96,7 @@ public final class LogComparison {
                         || (log.brokerId() == shard.lastKnownLeader()
                                 && log.removedEndLsn() > best.end().endLsn()));
         if (!emptied.isEmpty()) {
-            return waiting("the shard's files were deleted or replaced on brokers " + emptied
+            return waiting("the shard's files were deleted, replaced or corrupted on brokers " + emptied
                     + ", and no other replica has all their records; stop the broker and put the files back");
         }
         // A leader has all entries committed before its epoch, so only a later leader can have committed a divergent
