@@ -181,7 +181,7 @@ public final class LogDamage {
      * @param deleted whether the batch is below its log start offset, so that no client will read it
      */
     public boolean discard(DamagedBatch batch, boolean deleted) throws IOException {
-        return (deleted || EmptyBatch.isReadable(batch.at())) && overwrite(batch, EmptyBatch.of(batch.at()), false);
+        return (deleted || FillerBatch.isReadable(batch.at())) && overwrite(batch, FillerBatch.of(batch.at()), false);
     }
 
     /** Records whether the last attempt at a repair has found no intact copy. */
@@ -208,10 +208,10 @@ public final class LogDamage {
         return segmentOf(batch).isEmpty();
     }
 
-    /** An entry's header covers its batch's CRC, so an empty batch also needs a new checksum in an intact header. */
+    /** An entry's header covers its batch's CRC, so a filler also needs a new checksum in an intact header. */
     private void write(Segment segment, long position, ByteBuffer batch) throws IOException {
         Path file = segment.file().path();
-        if (BatchHeader.count(batch, 0) == 0 && !segment.isSorted() && !segment.isCompacted()) {
+        if (FillerBatch.isFiller(batch) && !segment.isSorted() && !segment.isCompacted()) {
             ByteBuffer entry = ByteBuffer.allocate(EntryHeader.SIZE + batch.remaining());
             try (RangeReader reader = segment.file().store().open(file)) {
                 reader.read(entry, position - EntryHeader.SIZE);

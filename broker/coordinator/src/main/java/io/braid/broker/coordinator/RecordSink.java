@@ -77,6 +77,9 @@ final class RecordSink<R> implements CoordinatorLog.Sink {
 
     /** Passes on the records of a batch, except obsolete ones, and returns whether any uses an older layout. */
     static <R> boolean decode(RecordFormat<R> format, RecordBatch batch, Consumer<R> records) {
+        if (batch.isControlBatch()) {
+            return false; // It replaces a corrupt batch that an operator has given up.
+        }
         boolean outdated = false;
         for (Record record : batch) {
             byte[] key = Utils.toArray(record.key());

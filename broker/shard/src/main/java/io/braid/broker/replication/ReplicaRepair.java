@@ -182,7 +182,7 @@ public final class ReplicaRepair implements Component {
                 && shard.leader() == self;
     }
 
-    /** Empties a batch that no replica can provide, if its records were deleted or an operator has accepted their loss. */
+    /** Discards a batch that no replica can provide, if its records were deleted or an operator has accepted their loss. */
     private CompletableFuture<Boolean> discard(
             int shardId, LogDamage damage, DamagedBatch batch, boolean lossAccepted) {
         return shards.replication()

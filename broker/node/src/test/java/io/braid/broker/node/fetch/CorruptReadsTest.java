@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
+import io.braid.controller.Command;
+import io.braid.log.disk.DurableFiles;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -107,6 +111,46 @@ class CorruptReadsTest {
             assertThat(client.get(RECORDS + "?from=0").text())
                     .contains("corrupt on disk")
                     .doesNotContain("balance");
+        }
+    }
+
+    @Test
+    void groupContinuesFromItsPreviousCommitOnceTheCorruptOneIsGivenUp(@TempDir Path data) throws Exception {
+        TopicPartition partition = new TopicPartition("t", 0);
+        try (TestNode first = TestNode.start(data);
+                Admin admin = first.admin()) {
+            admin.createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
+            admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+            admin.alterConsumerGroupOffsets("g", Map.of(partition, new OffsetAndMetadata(2, "balance=100")))
+                    .all()
+                    .get();
+        }
+        DurableFiles.deleteTree(data.resolve("offsets"));
+        flip(data);
+
+        try (TestNode second = TestNode.start(data);
+                Admin admin = second.admin()) {
+            TestHttpClient client = new TestHttpClient(second.adminAddress());
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> client.get("/v1/overview").text().contains("topic __consumer_offsets partition"));
+            await().atMost(Duration.ofSeconds(60))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        NodeInternals.image(second.node())
+                                .shards()
+                                .forEach(shard -> NodeInternals.submit(
+                                        second.node(),
+                                        new Command.ElectReplica(shard.id(), shard.version(), shard.leader())));
+                        return !client.get("/v1/overview").text().contains("BraidLogDamaged");
+                    });
+            assertThat(admin.listConsumerGroupOffsets("g")
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .get(partition)
+                            .offset())
+                    .isOne();
         }
     }
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ReplicaRepairTest {
     private static final List<String> VALUES = IntStream.range(0, 30)
-            .mapToObj(i -> "record-" + i + "-of-the-history")
+            .mapToObj(i -> "record-" + i + "-of-the-history-of-an-order")
             .toList();
 
     @TempDir
