@@ -614,7 +614,7 @@ class RewritingTest {
         for (long offset = 0; offset < log.view(0).nextOffset(); ) {
             try {
                 ByteBuffer batch = log.view(0).readCopy(offset, 1, Long.MAX_VALUE);
-                read.write(batch.array(), 0, batch.limit());
+                read.write(batch.array(), batch.arrayOffset(), batch.limit());
                 offset = BatchHeader.lastOffset(batch, 0) + 1;
             } catch (CorruptBatchException e) {
                 losses++;

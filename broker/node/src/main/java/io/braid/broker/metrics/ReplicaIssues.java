@@ -13,7 +13,7 @@ public final class ReplicaIssues {
 
     private ReplicaIssues() {}
 
-    /** @param damage names partitions as the log stores them */
+    /** Describes unrepaired damage, and replaces the stored names of its partitions with those that users know. */
     public static HealthIssue damaged(int brokerId, int shardId, String damage, ClusterImage image) {
         String named = STORED_PARTITION
                 .matcher(damage)

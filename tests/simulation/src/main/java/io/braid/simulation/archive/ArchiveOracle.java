@@ -92,7 +92,7 @@ final class ArchiveOracle extends Actor implements FaultyStore.Observer {
                     !key.endsWith(".segment")
                             || !damagedBefore.getOrDefault(replica, Set.of()).contains(key)
                             || !replica.canRepair(key)
-                            || replicasOf(key).stream().anyMatch(other -> other != replica && !needs(other, key)),
+                            || replicasOf(key).stream().anyMatch(other -> !other.equals(replica) && !needs(other, key)),
                     LAST_COPY,
                     () -> replica + " is deleted, although it could repair " + key);
         }
