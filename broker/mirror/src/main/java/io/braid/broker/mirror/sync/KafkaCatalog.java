@@ -19,6 +19,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -119,7 +120,10 @@ public class KafkaCatalog implements SourceCatalog {
                     for (ConfigEntry entry : config.entries()) {
                         if (entry.value() != null) {
                             boolean isOwn = entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
-                            (isOwn ? own : inherited).put(entry.name(), entry.value());
+                            // Braid's default depends on the replicas, so a copy must not pin the source's value.
+                            boolean byReplicas =
+                                    entry.isDefault() && entry.name().equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+                            (isOwn ? own : inherited).put(entry.name(), byReplicas ? "1" : entry.value());
                         }
                     }
                     return new SourceTopic.Settings(own, inherited);
