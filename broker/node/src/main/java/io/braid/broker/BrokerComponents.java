@@ -93,12 +93,12 @@ record BrokerComponents(
         CompletableFuture<CarriedState> carried = new CompletableFuture<>(); // Queues provide it before any log opens.
         MoveRole moves = list.add(new MoveRole(node, carried::join, network));
         LogCleaner cleaner = addCleaner(node, moves, list);
-        node.metrics()
-                .cleaner()
-                .bind(list.add(new Scrubber(
-                        node.shards(),
-                        node.values().get(RewriteKeys.SCRUB_BYTES_PER_SECOND),
-                        node.values().get(RewriteKeys.SCRUB_INTERVAL_MS))));
+        Scrubber scrubber = list.add(new Scrubber(
+                node.shards(),
+                node.values().get(RewriteKeys.SCRUB_BYTES_PER_SECOND),
+                node.values().get(RewriteKeys.SCRUB_INTERVAL_MS)));
+        node.metrics().bind(Metric.SCRUB_BYTES_READ, scrubber::bytesRead);
+        node.metrics().bind(Metric.SCRUB_PENDING_BYTES, scrubber::pendingBytes);
         KeyIndexer keys = list.add(
                 new KeyIndexer(node.shards(), metadata::image, node.topicSettings(), BatchDecompressor::readCopy));
         node.metrics().state().bindKeyIndexes(keys::totals);

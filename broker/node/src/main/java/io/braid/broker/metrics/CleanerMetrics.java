@@ -1,12 +1,10 @@
 package io.braid.broker.metrics;
 
 import io.braid.broker.cleaner.CleanerEvents;
-import io.braid.broker.cleaner.Scrubber;
 import io.braid.log.compact.CompactionResult;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Metrics for the log cleaner's I/O and backlog. Thread-safe. */
@@ -20,7 +18,6 @@ public final class CleanerMetrics implements CleanerEvents {
     private final Counter recordsKept;
     private volatile long maxDirtyPercent;
     private volatile long lastRoundMs;
-    private volatile Optional<Scrubber> scrubber = Optional.empty();
 
     CleanerMetrics(NodeRuntime runtime, Meters meters) {
         this.lastRoundMs = runtime.wallMs();
@@ -33,14 +30,6 @@ public final class CleanerMetrics implements CleanerEvents {
         recordsKept = meters.counter(Metric.CLEANER_RECORDS_KEPT);
         meters.gauge(Metric.CLEANER_MAX_DIRTY, () -> maxDirtyPercent);
         meters.gauge(Metric.CLEANER_IDLE, () -> (runtime.wallMs() - lastRoundMs) / 1000);
-        meters.counter(
-                Metric.SCRUB_BYTES_READ, () -> scrubber.map(Scrubber::bytesRead).orElse(0L));
-        meters.gauge(Metric.SCRUB_PENDING_BYTES, () -> scrubber.map(Scrubber::pendingBytes)
-                .orElse(0L));
-    }
-
-    public void bind(Scrubber started) {
-        scrubber = Optional.of(started);
     }
 
     @Override
