@@ -7,6 +7,7 @@ import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import java.util.List;
  * thread.
  */
 record UnfinishedTruncations(LogFiles files, int logTag) {
+
+    private static final int PAGE_BYTES = 4096;
 
     /** A segment file. {@code endLsn} is {@link Long#MAX_VALUE} if unknown. */
     private record Candidate(Path path, boolean sealed, long endLsn) {}
@@ -39,9 +42,23 @@ record UnfinishedTruncations(LogFiles files, int logTag) {
             end = Math.max(end, endLsn);
         }
         for (LogFiles.Unsealed unsealed : files.unsealedSegments()) {
+            rewriteEntry(unsealed.path());
             cutBefore(unsealed.path(), before);
             before.add(new Candidate(unsealed.path(), false, Long.MAX_VALUE));
         }
+    }
+
+    /** After a failed fsync, the kernel keeps the page with a truncation entry, but no later fsync writes it. */
+    private void rewriteEntry(Path path) throws IOException {
+        if (target(files, path, logTag) == EntryScanner.ANY_LSN) {
+            return;
+        }
+        ByteBuffer head;
+        try (RangeReader reader = files.open(path)) {
+            head = ByteBuffer.allocate((int) Math.min(reader.size(), PAGE_BYTES));
+            reader.read(head, 0);
+        }
+        DurableFiles.overwrite(path, 0, head.clear());
     }
 
     private void cutBefore(Path path, List<Candidate> before) throws IOException {

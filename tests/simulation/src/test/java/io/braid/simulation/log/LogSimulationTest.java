@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.simulation.Outcome;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,18 +56,25 @@ class LogSimulationTest {
         assertThat(outcome.tally()).containsKeys("I/O errors", "files corrupted");
     }
 
-    /** In this seed, a process fails after a snapshot has replaced its log, and a segment is corrupted before it restarts. */
+    /** A process may fail after a snapshot has replaced its log, and a segment may be corrupted before it restarts. */
     @Test
-    void corruptionOfASnapshotThatWasNeverOpenedIsReported() {
-        Outcome outcome = run(537202584);
-        assertThat(outcome.violation()).as(outcome.describe()).isNull();
-        assertThat(outcome.tally()).containsKey("corrupt logs replaced");
+    void corruptionOfASnapshotThatWasNeverOpenedIsRemembered(@TempDir Path shards) throws IOException {
+        Promises promises = new Promises();
+        Path copy = Files.createDirectory(shards.resolve("0.install"));
+        promises.onInstalling(new Promises.Snapshot(new History(), 0, Promises.Damage.NONE), copy);
+        Path log = Files.move(copy, shards.resolve("0"));
+
+        promises.onCorrupted(log, Promises.Damage.ESSENTIAL);
+
+        assertThat(promises.damageOf(log)).isEqualTo(Promises.Damage.ESSENTIAL);
+        assertThat(promises.resolveInstall(log)).isTrue();
+        assertThat(promises.damage).isEqualTo(Promises.Damage.ESSENTIAL);
     }
 
     /** In this seed, a truncation's fsync fails, and the power fails while recovery completes the truncation. */
     @Test
     void recoveryMakesATruncationDurableBeforeItRemovesEntries() {
-        assertThat(run(8031).violation()).isNull();
+        assertThat(run(18).violation()).isNull();
     }
 
     /** The fingerprint covers every line of the trace, and thus the checksum of every write. */
