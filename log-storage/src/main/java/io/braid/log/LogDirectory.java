@@ -46,6 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * One directory of {@code log.dirs}, holding the shared logs of its shards and locked against other processes.
@@ -223,6 +224,10 @@ public final class LogDirectory implements AutoCloseable {
         try {
             Uuid parsed = Uuid.fromString(id);
             CopiedProperties.repair(file, read.orElseThrow());
+            if (!Files.exists(file)) {
+                // Its absence would look like an unmounted disk.
+                CopiedProperties.write(file, Utils.propsToStringMap(read.orElseThrow()));
+            }
             return parsed;
         } catch (IllegalArgumentException e) {
             throw new LogDirectoryException(file + " is corrupt: invalid directory id \"" + id + "\"", e);
