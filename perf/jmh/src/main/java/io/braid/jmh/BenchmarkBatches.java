@@ -27,6 +27,12 @@ public final class BenchmarkBatches {
         return direct;
     }
 
+    /** Like {@link #advanceSequence}, but also updates the CRC, which reads verify. */
+    public static void advanceValidly(ByteBuffer batch) {
+        advanceSequence(batch);
+        BatchHeader.setUncompressed(batch, 0, BatchHeader.count(batch, 0), batch.remaining());
+    }
+
     /** Advances the base sequence so that the batch becomes its producer's next one. Does not update the CRC. */
     public static void advanceSequence(ByteBuffer batch) {
         int next = batch.getInt(BASE_SEQUENCE_AT) + BatchHeader.lastOffsetDelta(batch, 0) + 1;

@@ -27,7 +27,9 @@ public class LogBenchmark {
     public void open() throws IOException, LogDirectoryException {
         temporary = new TemporaryLog();
         for (int i = 0; i < STORED; i++) {
-            append();
+            BenchmarkBatches.advanceValidly(batch);
+            next = (next + 1) % PARTITIONS;
+            temporary.append(next, batch);
         }
     }
 

@@ -64,7 +64,7 @@ public class FetchAnswerBenchmark {
         ByteBuffer batch = BenchmarkBatches.idempotent(1, 1000);
         for (int i = 0; i < BATCHES * PARTITIONS; i++) {
             temporary.append(i % PARTITIONS, batch);
-            BenchmarkBatches.advanceSequence(batch);
+            BenchmarkBatches.advanceValidly(batch);
         }
         session = new FetchSession(1, true, Runnable::run);
         for (int partition = 0; partition < PARTITIONS; partition++) {

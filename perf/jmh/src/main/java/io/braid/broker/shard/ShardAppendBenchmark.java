@@ -27,6 +27,7 @@ import org.openjdk.jmh.annotations.TearDown;
  */
 @State(Scope.Thread)
 public class ShardAppendBenchmark {
+    private static final Durability ONE_REPLICA = Durability.replicated(1);
     private static final int PARTITIONS = 16;
     private static final long NOW_MS = 1_000_000;
 
@@ -73,7 +74,7 @@ public class ShardAppendBenchmark {
     }
 
     private PartitionAppend batch(int partition) {
-        return new PartitionAppend(topic, partition, batches[partition], Durability.replicated(1), -1);
+        return new PartitionAppend(topic, partition, batches[partition], ONE_REPLICA, -1);
     }
 
     private long append() throws IOException {
