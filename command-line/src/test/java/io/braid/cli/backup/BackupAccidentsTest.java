@@ -122,6 +122,8 @@ class BackupAccidentsTest {
         Utils.delete(dir.resolve("node/shards/" + target).toFile());
 
         try (TestNode node = start("node", "shards.per.pool", "2")) {
+            WAIT.until(
+                    () -> braid(node, "shards elect " + target + " --unclean").contains("elected"));
             WAIT.until(() -> braid(node, "backup list").contains("holds=lost-after-" + point));
             braid(node, "shards restore " + target);
             assertThat(read(node, "t", 0)).isEqualTo(Map.of(0L, "kept"));
@@ -155,6 +157,8 @@ class BackupAccidentsTest {
         Files.move(outdated, log);
 
         try (TestNode node = start("node", "shards.per.pool", "2")) {
+            WAIT.until(
+                    () -> braid(node, "shards elect " + target + " --unclean").contains("elected"));
             WAIT.until(() -> braid(node, "backup list").contains("holds=lost-after-" + point));
             braid(node, "shards restore " + target + " --topic t --to lost");
             assertThat(read(node, "lost", 0)).isEqualTo(Map.of(0L, "moved"));

@@ -6,14 +6,17 @@ import static io.braid.cli.backup.BackupSupport.read;
 import static io.braid.cli.backup.BackupSupport.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.NodeInternals;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
+import io.braid.log.SharedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -61,6 +64,7 @@ class ShardRestoreTest {
         try (TestNode node = TestNode.start(dir.resolve("data"), settings);
                 var producer = node.producer();
                 var consumer = node.consumer("group.id", "g")) {
+            continueEmpty(node);
             producer.send(record("t", 2, "after the loss")).get();
             String restore = new TestMoves(node)
                     .image().shards().stream()
@@ -124,6 +128,7 @@ class ShardRestoreTest {
         Utils.delete(dir.resolve("data/shards").toFile());
 
         try (TestNode node = TestNode.start(dir.resolve("data"), settings)) {
+            continueEmpty(node);
             TestMoves moves = new TestMoves(node);
             int from = moves.relocation("t", 0).home().shardId();
             moves.move("t", 0);
@@ -142,5 +147,15 @@ class ShardRestoreTest {
         return WAIT.until(() -> consumer.poll(Duration.ofMillis(20)), records -> !records.isEmpty())
                 .iterator()
                 .next();
+    }
+
+    /** Forces the elections of the shards whose files were deleted, each of which first leaves its ISR. */
+    private static void continueEmpty(TestNode node) {
+        BackupSupport.WAIT.until(() -> {
+            braid(node, "shards elect --all --unclean");
+            return NodeInternals.image(node.node()).shards().stream()
+                    .allMatch(shard -> NodeInternals.inspect(node.node(), shard.id(), SharedLog::lacksCommittedEntries)
+                            .equals(Optional.of(false)));
+        });
     }
 }

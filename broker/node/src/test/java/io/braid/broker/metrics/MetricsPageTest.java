@@ -85,6 +85,8 @@ class MetricsPageTest {
                 Metric.FETCH_SESSIONS_REJECTED,
                 Metric.CERTIFICATE_REMAINING,
                 Metric.MISSING_LOG_ELECTIONS,
+                Metric.SCRUB_BYTES_READ,
+                Metric.SCRUB_PENDING_BYTES,
                 Metric.ERASURES_UNFINISHED,
                 Metric.ERASURES_OVERDUE,
                 Metric.ERASURES_TOO_SLOW,
