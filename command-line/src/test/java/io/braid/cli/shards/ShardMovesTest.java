@@ -190,7 +190,7 @@ class ShardMovesTest {
     }
 
     @Test
-    void moveKeepsAnIntactReplicaWhileTheLeaderIsCorrupt() throws Exception {
+    void moveRepairsACorruptLeaderBeforeItDropsTheIntactReplica() throws Exception {
         cluster = TestCluster.inThisJvm(
                 data,
                 3,
@@ -219,13 +219,12 @@ class ShardMovesTest {
 
                 done("shards", "move", "0", "--from", "" + follower, "--onto", "" + target);
                 TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
-                POLL.untilAsserted(() -> assertThat(http.get("/metrics").text())
-                        .as("the leader rejects the copy repeatedly")
-                        .containsPattern("braid_log_damages_total\\S* ([2-9]|\\d\\d)"));
-                cluster.await(TOPIC, p -> ids(p.isr()).equals(Set.of(leader, follower)));
+                cluster.await(TOPIC, p -> ids(p.isr()).equals(Set.of(leader, target)));
+                assertThat(http.get("/metrics").text())
+                        .containsPattern("braid_log_damages_total\\S* [1-9]")
+                        .containsPattern("braid_shards_damaged\\S* 0");
 
                 cluster.stop(leader);
-                cluster.await(TOPIC, p -> ids(p.isr()).contains(target));
                 records.check(client);
             }
         }
