@@ -35,7 +35,7 @@ final class SettingValues {
 
     /** These keys change the guarantees that the oracles assume. */
     private static final Pattern GUARANTEES = Pattern.compile(
-            ".*cleanup.policy|.*schema.validation|.*subject.name.strategy|key.partitioner|min.insync.replicas|empty.topic.retention.ms|default.replication.factor");
+            ".*cleanup.policy|.*schema.validation|.*subject.name.strategy|key.partitioner|min.insync.replicas|unclean.leader.election.enable|empty.topic.retention.ms|default.replication.factor");
 
     /** By feature: the keys whose values its own actions and oracles track. */
     private static final Map<String, String> OWNED = Map.of(
