@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source=target/manual-source
 site=target/manual
-manual=(README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs)
+manual=(README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs ':!docs/plan.md')
 
 status=0
 fail() { echo "FAIL $*" >&2; status=1; }
