@@ -117,7 +117,7 @@ final class ArchiveRole implements AutoCloseable {
         scratch = directories.iterator().next().path().resolve(SCRATCH_DIRECTORY);
         if (store.isPresent()) {
             disks = directories.stream()
-                    .map(directory -> DiskIdentity.of(directory.path(), directory.directoryId()))
+                    .flatMap(directory -> DiskIdentity.of(directory.path(), directory.directoryId()).stream())
                     .collect(Collectors.toSet());
         }
         clusterId = metas.stream()

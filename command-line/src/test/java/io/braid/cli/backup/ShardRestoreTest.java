@@ -11,8 +11,6 @@ import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.log.SharedLog;
-import io.braid.log.disk.DurableFiles;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +23,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +59,7 @@ class ShardRestoreTest {
             braid(node, "storage upload");
             point = BackupSupport.create(node);
         }
-        deleteShards(dir.resolve("data/shards"));
+        Utils.delete(dir.resolve("data/shards").toFile());
 
         try (TestNode node = TestNode.start(dir.resolve("data"), settings);
                 var producer = node.producer();
@@ -126,7 +125,7 @@ class ShardRestoreTest {
             producer.send(record("t", 0, "lost")).get();
             point = BackupSupport.create(node);
         }
-        deleteShards(dir.resolve("data/shards"));
+        Utils.delete(dir.resolve("data/shards").toFile());
 
         try (TestNode node = TestNode.start(dir.resolve("data"), settings)) {
             continueEmpty(node);
@@ -158,12 +157,5 @@ class ShardRestoreTest {
                     .allMatch(shard -> NodeInternals.inspect(node.node(), shard.id(), SharedLog::lacksCommittedEntries)
                             .equals(Optional.of(false)));
         });
-    }
-
-    /** Keeps the parent directory, whose inode identifies the disk to the object store. */
-    private static void deleteShards(Path shards) throws IOException {
-        for (Path shard : DurableFiles.list(shards)) {
-            DurableFiles.deleteTree(shard);
-        }
     }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
  */
 record ClaimHistory(ClusterImage image) {
     static final int MAX_RUNS = 16;
+    private static final int FIRST_CLAIMS = 5;
     private static final String TERM = "term";
     private static final String DIRECTORY = "directory";
 
@@ -37,6 +38,11 @@ record ClaimHistory(ClusterImage image) {
                         && !forgotten
                         && runs.stream()
                                 .noneMatch(own -> own.run() == claim.run() && own.generation() >= claim.generation()));
+    }
+
+    /** Returns whether a broker has made so few claims that the cluster's other brokers may still be starting. */
+    boolean isNew(int broker) {
+        return next(broker, 0).generation() <= FIRST_CLAIMS;
     }
 
     Optional<String> lastUrl(int broker) {

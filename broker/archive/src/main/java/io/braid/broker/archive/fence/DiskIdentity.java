@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -30,18 +31,25 @@ public final class DiskIdentity {
 
     private DiskIdentity() {}
 
-    public static String of(Path directory, Uuid directoryId) {
+    /** Returns two identities, either of which suffices, because an operator may delete the shards or the lock file. */
+    public static List<String> of(Path directory, Uuid directoryId) {
         return of(directory, directoryId, BLOCK_DEVICES);
     }
 
-    static String of(Path directory, Uuid directoryId, Path blockDevices) {
+    static List<String> of(Path directory, Uuid directoryId, Path blockDevices) {
+        return Stream.of("shards", ".lock")
+                .map(child -> identity(directory, child, directoryId, blockDevices))
+                .toList();
+    }
+
+    private static String identity(Path directory, String child, Uuid directoryId, Path blockDevices) {
         StringBuilder text = new StringBuilder();
         try {
             FileStore volume = Files.getFileStore(directory);
             if (STABLE_INODES.contains(volume.type())) {
                 // A new file system often gives its first directory the same number.
                 text.append(' ').append(Files.getAttribute(directory, "unix:ino"));
-                text.append(' ').append(Files.getAttribute(directory.resolve("shards"), "unix:ino"));
+                text.append(' ').append(Files.getAttribute(directory.resolve(child), "unix:ino"));
                 text.append(' ')
                         .append(
                                 NAMED_VOLUMES.contains(volume.type())

@@ -29,10 +29,12 @@ record KnownDisks(ClaimHistory history, int broker, Set<String> own) {
                 own, List.of(recorded().getOrDefault(key(), "").split(",", -1)));
     }
 
-    /** Returns whether no other broker could record these disks, and they are not copies: in a new cluster, or after a sole broker's replacement. */
+    /** Returns whether this broker may record its own disks: in a new cluster, or after a sole broker's replacement. */
     private boolean isFirst() {
         String before = recorded().getOrDefault(key(), "");
-        return recorded().keySet().stream().allMatch(key -> key.equals(key()) || key.startsWith(ANNOUNCED))
+        return recorded().keySet().stream()
+                        .filter(key -> !key.equals(key()) && !key.startsWith(ANNOUNCED))
+                        .allMatch(other -> before.isEmpty() && history.isNew(Integer.parseInt(other)))
                 && own.stream().map(DiskIdentity::directoryIdOf).noneMatch(before::contains);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,21 +17,32 @@ class DiskIdentityTest {
     Path root;
 
     private Path create(String name) throws IOException {
-        return Files.createDirectories(root.resolve(name).resolve("shards")).getParent();
+        Files.createDirectories(root.resolve(name).resolve("shards"));
+        return Files.createFile(root.resolve(name).resolve(".lock")).getParent();
     }
 
-    private String identity(Path directory) {
+    private List<String> identity(Path directory) {
         return DiskIdentity.of(directory, Uuid.ONE_UUID, root.resolve("block"));
     }
 
     @Test
     void identitySurvivesWritesAndARenameButNotACopy() throws IOException {
         Path original = create("original");
-        String before = identity(original);
+        List<String> before = identity(original);
         Files.createFile(original.resolve("shards/0"));
 
         assertThat(identity(Files.move(original, root.resolve("renamed")))).isEqualTo(before);
-        assertThat(identity(create("copy"))).isNotEqualTo(before);
+        assertThat(identity(create("copy"))).doesNotContainAnyElementsOf(before);
+    }
+
+    @Test
+    void oneIdentitySurvivesTheDeletionOfAllShards() throws IOException {
+        Path data = create("data");
+        List<String> before = identity(data);
+        Files.move(data.resolve("shards"), root.resolve("deleted"));
+        Files.createDirectory(data.resolve("shards"));
+
+        assertThat(identity(data)).containsAnyElementsOf(before);
     }
 
     @ParameterizedTest
@@ -46,10 +58,10 @@ class DiskIdentityTest {
         Path serial = root.resolve("disk").resolve(attribute);
         Files.createDirectories(serial.getParent());
         Files.writeString(serial, "vol-1");
-        String before = identity(data);
+        List<String> before = identity(data);
 
         Files.writeString(serial, "vol-2");
 
-        assertThat(identity(data)).isNotEqualTo(before);
+        assertThat(identity(data)).doesNotContainAnyElementsOf(before);
     }
 }

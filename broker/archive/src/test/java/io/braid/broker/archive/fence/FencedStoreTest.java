@@ -175,8 +175,22 @@ class FencedStoreTest {
     }
 
     @Test
-    void copyOfAStoppedClusterChangesNothingUntilItAdoptsTheStore() throws StoreException {
+    void brokerOfANewClusterDoesNotNeedTheFirstOne() throws StoreException {
         original.start(1).put("data", EMPTY);
+        assertFenced(original.copyToOtherDisks().start(1));
+
+        original.start(2).delete(List.of("data"));
+
+        assertThat(store.keys()).doesNotContain("data");
+    }
+
+    @Test
+    void copyOfAStoppedClusterChangesNothingUntilItAdoptsTheStore() throws StoreException {
+        FencedStore first = original.start(1);
+        first.put("data", EMPTY);
+        for (int minute = 0; minute < 5; minute++) {
+            passMinute(first);
+        }
         List<String> before = store.keys();
         Cluster copy = original.copyToOtherDisks();
         FencedStore copied = copy.start(1);

@@ -16,7 +16,6 @@ import io.braid.broker.node.TieredTopics;
 import io.braid.broker.node.Waits;
 import io.braid.controller.Command;
 import io.braid.controller.MoveStep;
-import io.braid.image.ClusterImage;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
@@ -121,13 +120,6 @@ class ArchivedClusterTest {
             cluster.awaitInSync(TOPIC, 3);
             int leader = cluster.leader(TOPIC);
             int slow = leader % 3 + 1;
-            Waits.await("the record of every broker's disks").until(() -> NodeInternals.image(
-                            cluster.node(leader).node())
-                    .config(
-                            ClusterImage.STORE_CLAIM_RESOURCE,
-                            NodeInternals.image(cluster.node(leader).node()).clusterId() + "/writers/disks")
-                    .keySet()
-                    .containsAll(List.of("1", "2", "3")));
             cluster.take(slow).close();
             archive(cluster, 0, 20);
             AtomicInteger written = new AtomicInteger(20);
