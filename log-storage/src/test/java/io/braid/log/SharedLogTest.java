@@ -251,7 +251,7 @@ class SharedLogTest {
             deleteBefore(log, 3);
             assertThat(log.view(0).findBatch(0, (short) 2, 2, 2, 0, 7))
                     .as("sixth newest")
-                    .isEmpty();
+                    .hasValue(PartitionView.GAVE_UP);
             deleteBefore(log, 4);
             assertThat(log.view(0).findBatch(0, (short) 2, 3, 3, 0, 7)).hasValue(PartitionView.GAVE_UP);
             assertThat(log.view(0).findBatch(0, (short) 2, 4, 4, 0, 7)).hasValue(4);

@@ -653,7 +653,7 @@ public final class PartitionView implements ReadableRecords {
      * @param copiedEnd the offset at which the search stops, because batches below it have another cluster's producers
      * @param newestOffset the last offset of the producer's newest batch
      * @return the base offset, empty if there is no such batch, or {@link #GAVE_UP} if the search reached its
-     *     limit or removed records within the last {@value #PRODUCER_BATCHES} batches
+     *     limit or passed removed records
      */
     public OptionalLong findBatch(
             long producerId, short epoch, int baseSequence, int lastSequence, long copiedEnd, long newestOffset)
@@ -671,12 +671,11 @@ public final class PartitionView implements ReadableRecords {
         boolean compacted = false;
         for (int i = 0; before > from; i++) {
             if (i == SEARCHED_BATCHES) {
-                return own < PRODUCER_BATCHES ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
+                return OptionalLong.of(GAVE_UP);
             }
             Optional<BatchLocation> batch = index.floor(before - 1);
             // Compaction leaves a gap in the offsets, which may have held the batch.
-            compacted |=
-                    own < PRODUCER_BATCHES && (batch.isEmpty() || batch.get().lastOffset() < before - 1);
+            compacted |= batch.isEmpty() || batch.get().lastOffset() < before - 1;
             if (batch.isEmpty()) {
                 break;
             }
@@ -695,8 +694,7 @@ public final class PartitionView implements ReadableRecords {
                 }
             }
         }
-        boolean deleted = own < PRODUCER_BATCHES && logStartOffset > copiedEnd;
-        return compacted || deleted ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
+        return compacted || logStartOffset > copiedEnd ? OptionalLong.of(GAVE_UP) : OptionalLong.empty();
     }
 
     private Optional<OffsetAndTimestamp> firstAtOrAfter(BatchLocation at, long timestampMs, long from, long end)
