@@ -121,7 +121,8 @@ final class AssignedShards {
     boolean lacksDirectoryOf(int shardId, boolean isEmpty) {
         ClusterImage image = latest;
         ShardImage shard = image == null ? null : image.shard(shardId).orElse(null);
-        if (shard == null || image.metadataVersion() < MetadataVersion.MISSING_LOGS) {
+        // Older releases did not record their held shards.
+        if (shard == null || (!isEmpty && image.metadataVersion() < MetadataVersion.MISSING_LOGS)) {
             return false;
         }
         if (shard.lastKnownLeader() != brokerId) {
