@@ -146,6 +146,10 @@ public final class SimDisk {
         latency = callback;
     }
 
+    public boolean uses(Latency callback) {
+        return latency.equals(callback);
+    }
+
     /**
      * Sets whether files can be mapped. A mapping is always resident and bypasses latency and read faults. Without mappings,
      * the log treats older data as cold.

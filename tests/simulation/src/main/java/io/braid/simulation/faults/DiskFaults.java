@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -86,16 +85,15 @@ public final class DiskFaults extends Actor implements Workload {
     /** Blocks every fsync, or every access, until the repair. */
     private static SimProcess.Task hang(Machine machine, SeededRandom random) {
         boolean everything = random.oneIn(2);
-        AtomicBoolean hangs = new AtomicBoolean(true);
-        machine.disk.useLatency(access -> {
-            while (hangs.get() && (everything || access == SimDisk.Access.FSYNC)) {
-                Thread.sleep(20);
+        machine.disk.useLatency(new SimDisk.Latency() {
+            @Override
+            public void before(SimDisk.Access access) throws InterruptedException {
+                while (machine.disk.uses(this) && (everything || access == SimDisk.Access.FSYNC)) {
+                    Thread.sleep(20);
+                }
             }
         });
-        return () -> {
-            hangs.set(false);
-            machine.repairDisk();
-        };
+        return machine::repairDisk;
     }
 
     /** Leaves little space now, or none in the middle of an operation that has already checked for space. */

@@ -6,6 +6,7 @@ import io.braid.log.inspect.InspectedEntry;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
+import io.braid.simulation.kernel.SimProcess;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ final class SurvivingCopies extends Actor {
     private final Map<Integer, DiskCopy> mounted = new TreeMap<>();
     private final Map<Integer, DiskCopy> unmounted = new TreeMap<>();
 
+    /** The processes that may have recovered the log before its files were deleted. */
+    private final Map<Integer, SimProcess> deletedDuringStart = new TreeMap<>();
+
     /** Whether a fault other than a lost page cache has ever struck a replica. */
     private boolean damaged;
 
@@ -44,6 +48,9 @@ final class SurvivingCopies extends Actor {
             boolean harmed = copy.isHarmed();
             long certainLsn = copy.isCorrupt() ? 0 : copy.safeLsn();
             copy.onOpened(log);
+            if (machine.process().equals(deletedDuringStart.remove(machine.id))) {
+                copy.onDamaged();
+            }
             if (harmed) {
                 world.checkAlways(
                         copy.possibleLsn() >= certainLsn,
@@ -74,6 +81,9 @@ final class SurvivingCopies extends Actor {
     void onDeleted(Machine machine) {
         damaged = true;
         on(machine.id).ifPresent(DiskCopy::onDeleted);
+        if (!machine.isServing()) {
+            deletedDuringStart.put(machine.id, machine.process());
+        }
         excuseDestroyed();
     }
 
