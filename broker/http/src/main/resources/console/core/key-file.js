@@ -98,5 +98,5 @@ export function parseKeys(text, { column, exact }) {
   if (column) {
     return readColumn(text, column);
   }
-  return /^\s*\[/.test(text) ? readArray(text) : keysOf(rowsOf(text, ',;\t'), 0, 1, `Enter the header of the keys' column, ${EXACT}`);
+  return /^\s*\[/.test(text) ? readArray(text) : keysOf(rowsOf(text, ',;\t|'), 0, 1, `Enter the header of the keys' column, ${EXACT}`);
 }

@@ -82,7 +82,7 @@ public final class ErasureDecisions {
     }
 
     private static Optional<String> checkBudget(Erasure added, Erasures erasures) {
-        if (erasures.all().stream().filter(erasure -> !erasure.isFinished()).count() >= MAX_UNFINISHED) {
+        if (erasures.unfinished() >= MAX_UNFINISHED) {
             return Optional.of("the cluster has reached its limit of " + MAX_UNFINISHED
                     + " unfinished erasures; wait for some to complete, and erase many keys with one request");
         }

@@ -4,13 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** The unfinished erasures, the latest receipts, and the standbys that erasures wait for. Immutable. */
 public final class Erasures {
-    public static final Erasures NONE = new Erasures(TrieMap.empty(), List.of(), 0, 0, 0);
+    public static final Erasures NONE =
+            new Erasures(TrieMap.empty(), List.of(), new Totals(0, 0, 0, 0, Optional.empty()));
 
     private static final Comparator<Erasure> BY_AGE =
             Comparator.comparingLong(Erasure::requestedMs).thenComparingLong(Erasure::id);
@@ -23,23 +26,33 @@ public final class Erasures {
             Set<Uuid> unreadable,
             Set<Uuid> unwritable) {}
 
+    /** The values that requests need, so that their cost does not grow with the number of erasures. */
+    private record Totals(long bytes, int unfinished, int revived, long lastVersion, Optional<Uuid> salt) {
+        /** Accounts for a change. Either erasure may be null. */
+        Totals with(Erasure before, Erasure after) {
+            ToLongFunction<ToLongFunction<Erasure>> growth = value ->
+                    (after == null ? 0 : value.applyAsLong(after)) - (before == null ? 0 : value.applyAsLong(before));
+            int left = unfinished + (int) growth.applyAsLong(erasure -> erasure.isFinished() ? 0 : 1);
+            boolean salted = after != null && after.isActive() && !after.erasesTopics();
+            return new Totals(
+                    bytes + growth.applyAsLong(Erasure::bytes),
+                    left,
+                    revived + (int) growth.applyAsLong(erasure -> isRevived(erasure) ? 1 : 0),
+                    after == null ? lastVersion : Math.max(lastVersion, after.version()),
+                    salted ? Optional.of(after.keys().salt()) : salt.filter(any -> left > 0));
+        }
+    }
+
     private final TrieMap<Uuid, Erasure> byId;
     private final List<Standby> standbys;
-    private final long bytes;
-
-    /** The number of revived erasures, so that fetches and appends need not derive the lists. */
-    private final int revived;
-
-    private final long lastVersion;
+    private final Totals totals;
 
     private volatile Lists lists;
 
-    private Erasures(TrieMap<Uuid, Erasure> byId, List<Standby> standbys, long bytes, int revived, long lastVersion) {
-        this.lastVersion = lastVersion;
-        this.revived = revived;
+    private Erasures(TrieMap<Uuid, Erasure> byId, List<Standby> standbys, Totals totals) {
         this.byId = byId;
         this.standbys = standbys;
-        this.bytes = bytes;
+        this.totals = totals;
     }
 
     public Optional<Erasure> get(long id) {
@@ -51,7 +64,7 @@ public final class Erasures {
         return lists().all();
     }
 
-    /** Returns the erasures whose records are hidden from reads by key, and must not be copied. */
+    /** Returns the erasures whose records are hidden from readers, and must not be copied. */
     public List<Erasure> active() {
         return lists().active();
     }
@@ -63,7 +76,7 @@ public final class Erasures {
 
     /** Returns whether readers must wait, because a cluster restore has brought erased records of the topic back. */
     public boolean blocksReads(TopicImage topic) {
-        return revived > 0
+        return totals.revived() > 0
                 && (lists().unreadable().contains(topic.id())
                         || topic.asView()
                                 .filter(view -> blocksReadsIn(TopicScope.prefix(view.prefix())))
@@ -72,7 +85,7 @@ public final class Erasures {
 
     /** Like {@link #blocksReads}, for any topic of a scope. */
     public boolean blocksReadsIn(TopicScope scope) {
-        return revived > 0
+        return totals.revived() > 0
                 && all().stream()
                         .filter(Erasures::isRevived)
                         .flatMap(erasure -> erasure.targets().stream())
@@ -81,7 +94,7 @@ public final class Erasures {
 
     /** Returns the topics whose producers must wait until a restored cluster has read their end offsets. */
     public Set<Uuid> unwritable() {
-        return revived > 0 ? lists().unwritable() : Set.of();
+        return totals.revived() > 0 ? lists().unwritable() : Set.of();
     }
 
     /** Returns whether a restored cluster's replicas may still have an erasure's records. */
@@ -91,7 +104,7 @@ public final class Erasures {
 
     /** Returns the highest {@link Erasure#version}, including those of finished erasures. */
     public long lastVersion() {
-        return lastVersion;
+        return totals.lastVersion();
     }
 
     public List<Standby> standbys() {
@@ -100,7 +113,36 @@ public final class Erasures {
 
     /** Returns the estimated heap usage. */
     public long bytes() {
-        return bytes;
+        return totals.bytes();
+    }
+
+    public int unfinished() {
+        return totals.unfinished();
+    }
+
+    /** Returns the salt that a new erasure of keys should share with the unfinished ones. */
+    public Optional<Uuid> salt() {
+        return totals.salt();
+    }
+
+    /**
+     * Compares with earlier erasures, at a cost that is proportional to the changes.
+     *
+     * @param started receives the erasures that have become active, or are active at a new version
+     * @param ended receives the erasures that are no longer active
+     */
+    public void forEachActivation(Erasures earlier, Consumer<Erasure> started, Consumer<Erasure> ended) {
+        byId.trie().difference(earlier.byId.trie(), (before, after) -> {
+            boolean wasActive = before != null && before.getValue().isActive();
+            if (after != null && after.getValue().isActive()) {
+                if (!wasActive
+                        || before.getValue().version() != after.getValue().version()) {
+                    started.accept(after.getValue());
+                }
+            } else if (wasActive) {
+                ended.accept(before.getValue());
+            }
+        });
     }
 
     private Lists lists() {
@@ -126,20 +168,11 @@ public final class Erasures {
 
     /** Sets an erasure, or removes it if it is null. */
     Erasures with(long id, Erasure erasure) {
-        long growth = (erasure == null ? 0 : erasure.bytes())
-                - get(id).map(Erasure::bytes).orElse(0L);
-        int more = (erasure != null && isRevived(erasure) ? 1 : 0)
-                - (get(id).filter(Erasures::isRevived).isPresent() ? 1 : 0);
-        return new Erasures(
-                byId.with(new Uuid(0, id), erasure),
-                standbys,
-                bytes + growth,
-                revived + more,
-                erasure == null ? lastVersion : Math.max(lastVersion, erasure.version()));
+        return new Erasures(byId.with(new Uuid(0, id), erasure), standbys, totals.with(get(id).orElse(null), erasure));
     }
 
     Erasures with(List<Standby> now) {
-        return new Erasures(byId, List.copyOf(now), bytes, revived, lastVersion);
+        return new Erasures(byId, List.copyOf(now), totals);
     }
 
     boolean sameAs(Erasures other) {

@@ -42,7 +42,7 @@ final class KeyFile {
         if (text.stripLeading().startsWith("[")) {
             return array(text);
         }
-        List<Row> rows = rows(text, ",;\t");
+        List<Row> rows = rows(text, ",;\t|");
         for (Row row : rows) {
             if (row.cells().stream().skip(1).anyMatch(cell -> !cell.isEmpty())) {
                 throw new IllegalArgumentException(

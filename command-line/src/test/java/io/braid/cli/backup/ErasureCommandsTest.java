@@ -193,7 +193,7 @@ class ErasureCommandsTest {
             reject(node, "b", "dlq.a", 3);
 
             erase(node, "jobs --yes --key " + KEY);
-            reject(node, "c", "jobs", 2);
+            reject(node, "c", "jobs", 1);
             awaitReceipt(node, erase(node, "user.1" + NOW), "state=complete", "dead letters: complete");
 
             assertThat(read(node, "dlq.a", 0).values()).containsExactly("kept");

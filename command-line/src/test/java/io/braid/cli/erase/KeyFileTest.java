@@ -39,7 +39,7 @@ class KeyFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a\nb,c", "a\ne\u0301", "a\n1.23E+11", "a\n'007", "a\n\"b", "a\n\"b\nc\"\n"})
+    @ValueSource(strings = {"a\nb,c", "a\nb|c", "a\ne\u0301", "a\n1.23E+11", "a\n'007", "a\n\"b", "a\n\"b\nc\"\n"})
     void ambiguousLineIsRejectedUnlessLinesAreExact(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyFile.list(text))

@@ -57,13 +57,17 @@ public record BatchEraser(ErasedRecords erased) implements BatchFilter {
      * @throws IOException if the records are malformed, or exceed a memory limit
      */
     public Optional<ByteBuffer> erase(Uuid topicId, int storedAs, ByteBuffer batch) throws IOException {
-        int at = batch.position();
         ErasedRecords.InPartition records = erased.in(topicId, storedAs).orElse(null);
-        if (records == null
-                || BatchHeader.isControl(batch, at)
-                || BatchHeader.baseOffset(batch, at) >= records.endOffset()) {
+        return records == null ? Optional.empty() : erase(records, batch);
+    }
+
+    /** Like {@link #erase(Uuid, int, ByteBuffer)}, for a partition whose erased records are known. */
+    public static Optional<ByteBuffer> erase(ErasedRecords.InPartition records, ByteBuffer batch) throws IOException {
+        int at = batch.position();
+        if (BatchHeader.isControl(batch, at) || BatchHeader.baseOffset(batch, at) >= records.endOffset()) {
             return Optional.empty();
         }
+
         BitSet kept = new BitSet();
         long maxTimestamp = -1;
         try (RecordStream record = RecordStream.ofStored(batch, at, BufferSupplier.NO_CACHING)) {

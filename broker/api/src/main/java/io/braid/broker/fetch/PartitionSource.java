@@ -31,7 +31,7 @@ enum PartitionSource implements FetchSource {
             FetchInterest interest,
             ColdPartitions cold,
             Consumer<PartitionSnapshot> receiver) {
-        p.takeStored(shard, p.currentLeaderEpoch(), followerRead, interest, cold, receiver);
+        p.takeVisible(shard, p.currentLeaderEpoch(), followerRead, interest, cold, receiver);
     }
 
     @Override

@@ -143,7 +143,12 @@ final class LogScan {
         try (LogStarts.Reader starts = committed.log().starts().reader()) {
             LogOrderReader.Sink sink = batch -> take(batch, starts, shares);
             if (!mayBlock) {
-                return readRecent(shares, sink);
+                boolean[] erased = {false};
+                LogOrderReader.Sink untilErased = batch -> {
+                    erased[0] = committed.log().erasures().mayHideIn(batch);
+                    return !erased[0] && sink.take(batch);
+                };
+                return readRecent(shares, untilErased) && !erased[0];
             }
             if (expiryStamp < 0) {
                 expiryStamp = committed.log().starts().expiryStamp(selection.expiryKey(), fromOffset);
@@ -239,11 +244,12 @@ final class LogScan {
                 ? Long.MAX_VALUE
                 : starts.of(batch.topicIdMsb(), batch.topicIdLsb(), batch.partition());
         if (BatchHeader.lastOffset(batch.bytes(), batch.at()) >= logStart) {
-            int partition = reserve(batch, shares);
+            OrderedBatch visible = committed.log().erasures().hideIn(batch);
+            int partition = reserve(visible, shares);
             if (partition < 0) {
                 return false;
             }
-            builder.add(partition, ScannedBatches.Kind.READABLE, logStart, batch.bytes(), batch.at());
+            builder.add(partition, ScannedBatches.Kind.READABLE, logStart, visible.bytes(), visible.at());
         }
         nextOffset = batch.offset() + BatchHeader.lastOffsetDelta(batch.bytes(), batch.at()) + 1;
         return true;

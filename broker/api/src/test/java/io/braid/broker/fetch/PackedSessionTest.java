@@ -487,7 +487,7 @@ class PackedSessionTest {
 
         @Override
         public ErasureIndex erasures() {
-            throw new AssertionError("a fetch does not need this");
+            return new ErasureIndex();
         }
 
         @Override

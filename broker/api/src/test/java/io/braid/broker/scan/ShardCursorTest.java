@@ -3,6 +3,7 @@ package io.braid.broker.scan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.CommittedLog;
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
@@ -40,7 +41,7 @@ class ShardCursorTest {
             entries.addBatch(log.partitions().findOrAdd(1, 1, 0), 0, batch);
             log.append(entries, 1);
             var snapshot = new SharedLogSnapshot(
-                    0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
+                    0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0), new ErasureIndex());
             var selection = new ScanFetchRequest.Selection(new Uuid(1, 1), RangeSet.range(0, 2), 0, List.of());
             ShardCursor cursor = new ShardCursor(
                     new SelectionScan(selection), new ShardWatch(0, null, false), ShardPosition.start(0));

@@ -35,7 +35,8 @@ public final class Subscription implements AutoCloseable {
     /** The age at which queued pages are dropped, because their records may have been deleted since. */
     private static final long MAX_QUEUED_MS = 500;
 
-    private record Queued(Page page, Position before, long sinceMs) {}
+    /** @param erasures the version of the latest erasure when the page arrived; a later one may cover its records */
+    private record Queued(Page page, Position before, long sinceMs, long erasures) {}
 
     private final DirectReads reads;
     private final ReaderServices services;
@@ -52,6 +53,7 @@ public final class Subscription implements AutoCloseable {
     private Tail[] tails;
     private Acls checkedAcls;
     private long deliveredSinceMs;
+    private long deliveredErasures;
     private int deliveredFromEpoch;
     private long queuedBytes;
     private long chargedBytes;
@@ -116,7 +118,7 @@ public final class Subscription implements AutoCloseable {
             Position before = page.truncated()
                     ? new Position(page.requested(), deliveredFromEpoch)
                     : page.positionAt(page.requested());
-            queue.addFirst(new Queued(page, before, deliveredSinceMs));
+            queue.addFirst(new Queued(page, before, deliveredSinceMs, deliveredErasures));
             queuedBytes += page.heapBytes();
             advance();
         }
@@ -183,7 +185,9 @@ public final class Subscription implements AutoCloseable {
         Optional<Page> page;
         try {
             authorize();
-            if (!queue.isEmpty() && nowMs - queue.peek().sinceMs() >= MAX_QUEUED_MS) {
+            if (!queue.isEmpty()
+                    && (nowMs - queue.peek().sinceMs() >= MAX_QUEUED_MS
+                            || queue.peek().erasures() != erasures())) {
                 dropQueue();
             }
             page = waiter == null || queue.isEmpty() ? Optional.empty() : take(nowMs);
@@ -228,6 +232,7 @@ public final class Subscription implements AutoCloseable {
         queue.remove();
         queuedBytes -= first.page().heapBytes();
         deliveredSinceMs = first.sinceMs();
+        deliveredErasures = first.erasures();
         deliveredFromEpoch = first.before().epoch();
         return Optional.of(first.page());
     }
@@ -318,7 +323,7 @@ public final class Subscription implements AutoCloseable {
     }
 
     private void enqueue(int index, Page page) {
-        queue.add(new Queued(page, positionOf(index), nowMs()));
+        queue.add(new Queued(page, positionOf(index), nowMs(), erasures()));
         queuedBytes += page.heapBytes();
         moveTo(index, page.nextPosition());
     }
@@ -411,6 +416,10 @@ public final class Subscription implements AutoCloseable {
 
     private int indexOf(int partition) {
         return Arrays.binarySearch(partitions, partition);
+    }
+
+    private long erasures() {
+        return services.metadata().image().erasures().lastVersion();
     }
 
     private long nowMs() {

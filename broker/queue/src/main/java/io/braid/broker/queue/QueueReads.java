@@ -83,7 +83,7 @@ record QueueReads(Shards shards, Supplier<ClusterImage> image, TopicNames names,
                         shards.runtime(), shards, image, names, new ViewImage(topic), request.committed());
                 onSnapshot(snapshots.sharedLog(topicId(), -1, request.fromOffset(), reader::at, request.watch()));
             } else {
-                takeStored(snapshots, -1, false, request.watch(), cold, this::onSnapshot);
+                takeVisible(snapshots, -1, false, request.watch(), cold, this::onSnapshot);
             }
         }
 

@@ -117,7 +117,10 @@ final class ShardQueueIo implements QueueIo {
         return reads.read(
                         QueueReads.Request.of(id, batch.letters().get(0).range().firstOffset(), false),
                         (log, mayBlock) -> new DeadLetterRecords(
-                                        log, batch, topic.get().name(), image)
+                                        log,
+                                        batch,
+                                        topic.get().name(),
+                                        node.shards().erasures())
                                 .build(id.group(), node.nowMs(), compressed))
                 .thenCompose(records -> records.isEmpty()
                         ? CompletableFuture.completedFuture(Errors.MESSAGE_TOO_LARGE)

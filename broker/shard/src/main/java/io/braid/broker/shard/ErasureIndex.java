@@ -7,34 +7,37 @@ import io.braid.image.ErasureTarget;
 import io.braid.image.Erasures;
 import io.braid.image.Relocations;
 import io.braid.image.TopicImage;
+import io.braid.image.TopicScope;
 import io.braid.log.erase.BatchEraser;
 import io.braid.log.erase.ErasedRecords;
+import io.braid.log.read.OrderedBatch;
+import io.braid.log.read.ReadableRecords;
 import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Matches records against the active erasures of the newest metadata. The cost for a record does not grow with the number
- * of erased keys. New erasures are added in place, and the tables are rebuilt only when erasures end. Thread-safe.
+ * of erased keys or topics. New erasures are added in place, and the tables are rebuilt only when erasures end. Thread-safe.
  */
 public final class ErasureIndex {
     /** Requests cannot erase longer keys. */
@@ -46,15 +49,19 @@ public final class ErasureIndex {
     /** The partition of a copy that the metadata has forgotten. All its batches are dead, so no end offset applies. */
     private static final int FORGOTTEN = -1;
 
+    private static final List<String> SOURCE_HEADERS =
+            List.of(Erasure.LETTER_HEADERS + "topic", Erasure.LETTER_HEADERS + "origin");
+
     private volatile Supplier<ClusterImage> images = () -> ClusterImage.EMPTY;
     private volatile Tables tables = new Tables();
 
     private static final class Tables {
-        /** The version at which each erasure was added, by id. Guarded by the index. */
-        final Map<Long, Long> versions = new HashMap<>();
-
         final Set<Uuid> salts = ConcurrentHashMap.newKeySet();
         final Map<Uuid, List<Erasure>> byHash = new ConcurrentHashMap<>();
+        /** The erasures of entire topics, whose dead letters remain to be erased. */
+        final Map<TopicScope, List<Erasure>> byScope = new ConcurrentHashMap<>();
+
+        final Set<Integer> prefixLengths = ConcurrentHashMap.newKeySet();
         final Map<Uuid, Target> byTopic = new ConcurrentHashMap<>();
         volatile Erasures source = Erasures.NONE;
     }
@@ -63,9 +70,6 @@ public final class ErasureIndex {
     private static final class Target {
         final NavigableSet<Long> versions = new ConcurrentSkipListSet<>();
         final Map<Integer, Long> endOffsets = new ConcurrentHashMap<>();
-
-        /** The erasures of entire topics whose dead letters this topic may hold. */
-        final Collection<Erasure> ofTopics = new ConcurrentLinkedQueue<>();
 
         volatile boolean hasLetters;
     }
@@ -88,15 +92,11 @@ public final class ErasureIndex {
     private synchronized Tables update() {
         Erasures newest = images.get().erasures();
         if (tables.source != newest) {
-            long remaining = newest.active().stream()
-                    .filter(erasure -> tables.versions.containsKey(erasure.id()))
-                    .count();
-            Tables next = remaining == tables.versions.size() ? tables : new Tables();
-            for (Erasure erasure : newest.active()) {
-                if (!Objects.equals(next.versions.put(erasure.id(), erasure.version()), erasure.version())) {
-                    add(next, erasure);
-                }
-            }
+            List<Erasure> started = new ArrayList<>();
+            List<Erasure> ended = new ArrayList<>();
+            newest.forEachActivation(tables.source, started::add, ended::add);
+            Tables next = ended.isEmpty() ? tables : new Tables();
+            (ended.isEmpty() ? started : newest.active()).forEach(erasure -> add(next, erasure));
             next.source = newest;
             tables = next;
         }
@@ -105,11 +105,18 @@ public final class ErasureIndex {
 
     private static void add(Tables to, Erasure erasure) {
         List<Erasure> alone = List.of(erasure);
+        BinaryOperator<List<Erasure>> replace = (earlier, added) -> Stream.concat(
+                        earlier.stream().filter(other -> other.id() != erasure.id()), added.stream())
+                .toList();
         for (Uuid hash : erasure.keys().hashes()) {
             to.salts.add(erasure.keys().salt());
-            to.byHash.merge(hash, alone, (earlier, added) -> Stream.concat(
-                            earlier.stream().filter(other -> other.id() != erasure.id()), added.stream())
-                    .toList());
+            to.byHash.merge(hash, alone, replace);
+        }
+        if (erasure.erasesTopics()) {
+            to.byScope.merge(erasure.scope(), alone, replace);
+            if (erasure.scope().prefixed()) {
+                to.prefixLengths.add(erasure.scope().name().length());
+            }
         }
         for (ErasureTarget topic : erasure.targets()) {
             Target target = to.byTopic.computeIfAbsent(topic.topicId(), id -> new Target());
@@ -117,9 +124,6 @@ public final class ErasureIndex {
             topic.ends().forEach(end -> target.endOffsets.merge(end.partition(), end.offset(), Math::max));
             if (topic.kind() == ErasureTarget.Kind.DEAD_LETTERS) {
                 target.hasLetters = true;
-            }
-            if (erasure.erasesTopics()) {
-                target.ofTopics.add(erasure);
             }
         }
     }
@@ -134,7 +138,7 @@ public final class ErasureIndex {
         Tables current = tables();
         return !current.byTopic.containsKey(topicId)
                 ? 0
-                : erasuresOf(current, key).stream()
+                : candidates(current, key, Map.of()).stream()
                         .flatMap(erasure -> erasure.target(topicId).stream())
                         .filter(target -> target.kind() == ErasureTarget.Kind.KEYS)
                         .mapToLong(target -> target.endOffset(partition))
@@ -156,12 +160,69 @@ public final class ErasureIndex {
         return target != null && target.hasLetters;
     }
 
-    private static List<Erasure> erasuresOf(Tables tables, byte[] key) {
+    /** Returns whether a record is a dead letter of an erased record, even if no erasure has its topic's end offsets yet. */
+    public boolean erasesLetter(byte[] key, long timestampMs, Map<String, String> headers) {
+        return candidates(tables(), key, headers).stream()
+                .anyMatch(erasure -> erasure.erasesLetter(timestampMs, headers::get));
+    }
+
+    /** Returns the erasures of a key, which may be null, and of the topics that a dead letter's headers name. */
+    private static List<Erasure> candidates(Tables tables, byte[] key, Map<String, String> headers) {
         List<Erasure> found = new ArrayList<>();
-        for (Uuid salt : tables.salts) {
+        for (Uuid salt : key == null ? Set.<Uuid>of() : tables.salts) {
             found.addAll(tables.byHash.getOrDefault(ErasedKeys.hash(salt, ByteBuffer.wrap(key)), List.of()));
         }
+        for (String header : SOURCE_HEADERS) {
+            String topic = headers.get(header);
+            if (topic != null) {
+                found.addAll(tables.byScope.getOrDefault(TopicScope.topic(topic), List.of()));
+                for (int length : tables.prefixLengths) {
+                    String prefix = topic.substring(0, Math.min(length, topic.length()));
+                    found.addAll(tables.byScope.getOrDefault(TopicScope.prefix(prefix), List.of()));
+                }
+            }
+        }
         return found;
+    }
+
+    /** Returns whether an active erasure removes individual records from a topic. */
+    boolean affects(Uuid topicId) {
+        return tables().byTopic.containsKey(topicId);
+    }
+
+    /** Returns a partition's records without the erased ones. */
+    ReadableRecords hideIn(ReadableRecords stored, Uuid topicId, int storedAs) {
+        return records(0, Long.MAX_VALUE)
+                .in(topicId, storedAs)
+                .filter(erased -> erased.endOffset() > stored.logStartOffset())
+                .<ReadableRecords>map(erased -> new UnerasedRecords(stored, erased))
+                .orElse(stored);
+    }
+
+    /** Returns whether {@link #hideIn(OrderedBatch)} has to read a batch's records, which is too slow for an event loop. */
+    public boolean mayHideIn(OrderedBatch batch) {
+        return !tables().byTopic.isEmpty()
+                && BatchHeader.baseOffset(batch.bytes(), batch.at())
+                        < records(0, Long.MAX_VALUE).endOffset(topicOf(batch), batch.partition());
+    }
+
+    /** Returns a batch without its erased records. A copy may be empty, or a stream's marker. May block. */
+    public OrderedBatch hideIn(OrderedBatch batch) throws IOException {
+        ByteBuffer left = mayHideIn(batch)
+                ? eraser().erase(topicOf(batch), batch.partition(), batch.records())
+                        .orElse(null)
+                : null;
+        if (left == null) {
+            return batch;
+        }
+        OrderedBatch copy = new OrderedBatch();
+        ByteBuffer onHeap = ByteBuffer.wrap(Utils.toArray(left));
+        copy.set(batch.offset(), batch.topicIdMsb(), batch.topicIdLsb(), batch.partition(), onHeap, 0, onHeap.limit());
+        return copy;
+    }
+
+    private static Uuid topicOf(OrderedBatch batch) {
+        return new Uuid(batch.topicIdMsb(), batch.topicIdLsb());
     }
 
     /** Returns an eraser for all active erasures. */
@@ -186,11 +247,11 @@ public final class ErasureIndex {
                             partition == FORGOTTEN ? Long.MAX_VALUE : target.endOffsets.getOrDefault(partition, 0L),
                             record -> {
                                 byte[] key = field(record, MAX_KEY_BYTES);
-                                List<Erasure> candidates = key == null ? new ArrayList<>() : erasuresOf(current, key);
-                                candidates.addAll(target.ofTopics);
+                                Map<String, String> headers = target.hasLetters ? letterHeaders(record) : Map.of();
+                                List<Erasure> candidates = candidates(current, key, headers);
                                 candidates.removeIf(
                                         one -> one.version() <= afterVersion || one.version() > throughVersion);
-                                return anyErases(candidates, topicId, partition, record);
+                                return anyErases(candidates, topicId, partition, record, headers);
                             }));
         };
     }
@@ -206,21 +267,16 @@ public final class ErasureIndex {
         return storedAs < moved.nextStoredAs() ? Optional.of(moved.partitionOf(storedAs)) : Optional.empty();
     }
 
-    /** @param record positioned at its value */
-    private static boolean anyErases(List<Erasure> candidates, Uuid topicId, int partition, RecordStream record)
-            throws IOException {
-        Map<String, String> headers = null;
+    private static boolean anyErases(
+            List<Erasure> candidates, Uuid topicId, int partition, RecordStream record, Map<String, String> headers) {
         for (Erasure erasure : candidates) {
             for (ErasureTarget target : erasure.targets()) {
                 if (!target.topicId().equals(topicId)
                         || (partition != FORGOTTEN && record.offset() >= target.endOffset(partition))) {
                     continue;
                 }
-                if (target.kind() == ErasureTarget.Kind.KEYS) {
-                    return true;
-                }
-                headers = headers == null ? letterHeaders(record) : headers;
-                if (erasure.erasesLetter(record.timestamp(), headers::get)) {
+                if (target.kind() == ErasureTarget.Kind.KEYS
+                        || erasure.erasesLetter(record.timestamp(), headers::get)) {
                     return true;
                 }
             }
@@ -228,6 +284,7 @@ public final class ErasureIndex {
         return false;
     }
 
+    /** @param record positioned at its value */
     private static Map<String, String> letterHeaders(RecordStream record) throws IOException {
         Map<String, String> headers = new HashMap<>();
         record.skipField();

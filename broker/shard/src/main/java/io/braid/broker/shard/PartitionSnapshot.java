@@ -5,6 +5,7 @@ import io.braid.log.read.ReadableRecords;
 import io.braid.log.table.AbortedRanges;
 import java.io.IOException;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -68,6 +69,20 @@ public record PartitionSnapshot(
     PartitionSnapshot asFollower() {
         return new PartitionSnapshot(
                 error, leaderEpoch, logStartOffset, highWatermark, lastStableOffset, aborted, false, false, view);
+    }
+
+    /** Returns the snapshot without the records of pending erasures. */
+    public PartitionSnapshot hiding(ErasureIndex erasures, Uuid topicId, int storedAs) {
+        return new PartitionSnapshot(
+                error,
+                leaderEpoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                aborted,
+                settled,
+                leads,
+                view.map(stored -> erasures.hideIn(stored, topicId, storedAs)));
     }
 
     /**

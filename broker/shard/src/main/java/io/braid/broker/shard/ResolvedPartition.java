@@ -109,6 +109,26 @@ public class ResolvedPartition {
         return order != 0 ? order : Integer.compare(one.storedAs(), other.storedAs());
     }
 
+    /** Like {@link #takeStored}, for a reader that passes the records to a client. It gets no erased ones. */
+    public final void takeVisible(
+            Shards.Snapshots shard,
+            int clientLeaderEpoch,
+            boolean fromFollower,
+            FetchInterest interest,
+            ColdPartitions cold,
+            Consumer<PartitionSnapshot> receiver) {
+        ErasureIndex erasures = shard.erasures();
+        takeStored(
+                shard,
+                clientLeaderEpoch,
+                fromFollower,
+                interest,
+                cold,
+                erasures.affects(topicId)
+                        ? now -> receiver.accept(now.hiding(erasures, topicId, storedAs()))
+                        : receiver);
+    }
+
     /** Like {@link Shards.Snapshots#take}, with the epochs that clients see. A view stores nothing, so it appears empty. */
     public final void takeStored(
             Shards.Snapshots shard,

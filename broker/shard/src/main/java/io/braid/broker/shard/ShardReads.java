@@ -100,7 +100,8 @@ final class ShardReads extends ShardComponent implements Shards.Snapshots, Shard
                 log.epochs().copy(),
                 log.transactions().isUnused(),
                 startsFrom(entries.offsets().lsn(fromOffset)),
-                marks(entries));
+                marks(entries),
+                erasures());
     }
 
     private long committedEnd(SharedLogSnapshot sharedLog) {

@@ -106,6 +106,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
         open.start();
     }
 
+    public ErasureIndex erasures() {
+        return open().context().erasures();
+    }
+
     public NodeRuntime runtime() {
         return runtime;
     }
@@ -675,7 +679,7 @@ public final class Shards implements ShardAccess, AutoCloseable {
         /** Returns the shard's key index as of the current commit LSN. Cheap. */
         KeyIndexView keyIndex();
 
-        /** Returns the erasures whose records reads by key must hide. Any thread may use the result. */
+        /** Returns the erasures whose records all readers must hide. Any thread may use the result. */
         ErasureIndex erasures();
 
         /** Returns the state of many partitions. Requires that {@link #committedLog} is present. */

@@ -16,10 +16,17 @@ import java.io.IOException;
  * @param epochs the start of each leader epoch
  * @param decided true if there were no open or aborted transactions, so that all committed entries are visible
  * @param starts the log start offsets, below which records are not visible
- * @param marks the views' cached scan results; the only mutable component
+ * @param marks the views' cached scan results
+ * @param erasures the records that readers must omit, according to the newest metadata
  */
 public record SharedLogSnapshot(
-        int shardId, EntryView entries, EpochTable epochs, boolean decided, LogStarts starts, ViewMarks marks) {
+        int shardId,
+        EntryView entries,
+        EpochTable epochs,
+        boolean decided,
+        LogStarts starts,
+        ViewMarks marks,
+        ErasureIndex erasures) {
     public LogOffsets offsets() {
         return entries.offsets();
     }

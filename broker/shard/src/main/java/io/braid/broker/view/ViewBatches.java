@@ -56,14 +56,16 @@ public final class ViewBatches {
                     return true;
                 }
                 ViewTransactions.Outcome outcome = transactions.of(next, topics);
+                OrderedBatch visible = sharedLog.erasures().hideIn(next);
                 return switch (outcome) {
                     case ABORTED, DELETED -> true;
                     case COMMITTED, OPEN ->
-                        visitor.visit(
-                                next,
-                                topics.name(),
-                                starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition()),
-                                outcome == ViewTransactions.Outcome.OPEN);
+                        BatchHeader.isControl(visible.bytes(), visible.at())
+                                || visitor.visit(
+                                        visible,
+                                        topics.name(),
+                                        starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition()),
+                                        outcome == ViewTransactions.Outcome.OPEN);
                 };
             });
         }

@@ -113,10 +113,17 @@ final class ViewPass implements LogOrderReader.Sink {
         }
         firstFound = firstFound < 0 ? next.offset() : firstFound;
         leaderEpoch = sharedLog.epochOf(next);
-        long behind = next.offset() + BatchHeader.lastOffsetDelta(stored, at) + 1;
+        long behind = next.endOffset();
+        OrderedBatch visible = sharedLog.erasures().hideIn(next);
+        stored = visible.bytes();
+        at = visible.at();
+        if (BatchHeader.isControl(stored, at)) {
+            return true; // A stream's marker has replaced the erased records.
+        }
         boolean whole = asStored && selection == OffsetSelection.ALL && BatchHeader.baseOffset(stored, at) >= logStart;
-        boolean taken =
-                whole ? packer.addBatch(next.offset(), leaderEpoch, stored, at, next.sizeBytes()) : takeRecords(next);
+        boolean taken = whole
+                ? packer.addBatch(next.offset(), leaderEpoch, stored, at, visible.sizeBytes())
+                : takeRecords(visible);
         if (!taken) {
             return stop(Math.max(nextOffset, next.offset()));
         }

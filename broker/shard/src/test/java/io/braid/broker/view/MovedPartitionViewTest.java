@@ -3,6 +3,7 @@ package io.braid.broker.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
@@ -189,7 +190,13 @@ class MovedPartitionViewTest {
                         SkippedRecords.newReader(
                                 new Caller(Principal.ANONYMOUS, "", new InetSocketAddress(0), "reader")))
                 .at(new SharedLogSnapshot(
-                        0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0)));
+                        0,
+                        log.entries(),
+                        log.epochs().copy(),
+                        true,
+                        LogStarts.ZERO,
+                        new ViewMarks(0),
+                        new ErasureIndex()));
     }
 
     private static MemoryRecords read(ViewedLog view) throws IOException {

@@ -2,6 +2,7 @@ package io.braid.broker.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMark;
 import io.braid.broker.shard.ViewMarks;
@@ -67,7 +68,8 @@ class ViewScanTest {
             boolean own = i / 250 % 2 == 0 && random.nextInt(3) == 0;
             append(own ? OWN : OTHER, 1 + random.nextInt(5), 1 + random.nextInt(2));
         }
-        whole = new SharedLogSnapshot(0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
+        whole = new SharedLogSnapshot(
+                0, log.entries(), log.epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0), new ErasureIndex());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.braid.broker.view;
 
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.ViewMarks;
 import io.braid.broker.shard.replica.LogStarts;
@@ -68,7 +69,13 @@ public class ViewBenchmark {
                 Uuid.randomUuid(), "all", 1, false, placement, Configs.of(Map.of(TopicImage.VIEW_OF, "devices.")));
         reader = new ViewReader(NodeRuntime.SYSTEM, null, () -> image, new TopicNames(), new ViewImage(view), false);
         whole = new SharedLogSnapshot(
-                0, temporary.log().entries(), temporary.log().epochs().copy(), true, LogStarts.ZERO, new ViewMarks(0));
+                0,
+                temporary.log().entries(),
+                temporary.log().epochs().copy(),
+                true,
+                LogStarts.ZERO,
+                new ViewMarks(0),
+                new ErasureIndex());
     }
 
     @TearDown(Level.Trial)

@@ -14,6 +14,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureTarget;
+import io.braid.image.Erasures;
 import io.braid.image.Restore;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
@@ -120,9 +121,12 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
                     "a deadline below the default of " + node.defaultWithinMs()
                             + " ms requires ALTER on the cluster, because brokers rewrite shared files early");
         }
-        if (!authorizer.quietly().allowsOnCluster(caller, AclOperation.ALTER)) {
+        Erasures all = node.image().erasures();
+        boolean halfFull = all.unfinished() >= ErasureDecisions.MAX_UNFINISHED / 2
+                || all.bytes() >= ErasureDecisions.MAX_BYTES / 2;
+        if (halfFull && !authorizer.quietly().allowsOnCluster(caller, AclOperation.ALTER)) {
             String user = caller.principal().toString();
-            LongSummaryStatistics own = node.image().erasures().active().stream()
+            LongSummaryStatistics own = all.active().stream()
                     .filter(erasure -> erasure.request().user().equals(user))
                     .mapToLong(Erasure::bytes)
                     .summaryStatistics();
@@ -192,11 +196,7 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
     }
 
     private Erasure create(ClusterImage image, long nowMs, List<ErasureTarget> targets) {
-        Uuid salt = image.erasures().active().stream()
-                .filter(other -> !other.erasesTopics())
-                .map(other -> other.keys().salt())
-                .findFirst()
-                .orElseGet(node.metadata().runtime()::randomUuid);
+        Uuid salt = image.erasures().salt().orElseGet(node.metadata().runtime()::randomUuid);
         ErasedKeys keys = request.keys().isEmpty() ? ErasedKeys.NONE : ErasedKeys.of(salt, request.keys());
         return new Erasure(
                 new Erasure.Request(

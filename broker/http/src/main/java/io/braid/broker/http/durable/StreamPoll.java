@@ -45,7 +45,7 @@ record StreamPoll(Call call, StreamSource source, ReadRequest request) {
     private Response toResponse(Chunk chunk) {
         boolean live = request.mode() == ReadRequest.Mode.LONG_POLL;
         Map<String, String> headers = StreamResponses.position(chunk.next(), chunk.closed());
-        headers.put("cache-control", "no-store");
+        headers.put("cache-control", "no-store"); // a cached copy would outlive tokens and erasure
         if (chunk.upToDate()) {
             headers.put("stream-up-to-date", "true");
         }
@@ -62,7 +62,6 @@ record StreamPoll(Call call, StreamSource source, ReadRequest request) {
             String tag =
                     chunk.next() + ":" + chunk.body().length + (chunk.closed() ? ":c" : chunk.upToDate() ? ":u" : "");
             headers.put("etag", '"' + tag + '"');
-            headers.put("cache-control", "private, no-cache"); // a cached copy would outlive tokens and erasure
             Preconditions conditions = call.preconditions();
             if (conditions.requiresAbsence() || conditions.excludedTags().contains(tag)) {
                 return Response.of(HttpResponseStatus.NOT_MODIFIED, headers, Chunk.NO_DATA);

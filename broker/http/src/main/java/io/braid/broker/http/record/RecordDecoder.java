@@ -41,7 +41,6 @@ final class RecordDecoder {
     private final boolean parsesAll;
 
     private long scanUntilNs;
-    private Optional<HiddenRecords> hidden = Optional.empty();
 
     private RecordDecoder(Call call, Optional<SchemaDecoder> registry) {
         this.client = call.client();
@@ -55,16 +54,6 @@ final class RecordDecoder {
         boolean explicit = call.query().flag(PARAMETER);
         boolean wanted = explicit || call.query().text(PARAMETER).isEmpty();
         return new RecordDecoder(call, wanted ? Optional.of(schemas.decoder(call, explicit)) : Optional.empty());
-    }
-
-    /** Makes key filters omit erased records, and returns this decoder. */
-    RecordDecoder hiding(HiddenRecords erased) {
-        hidden = Optional.of(erased);
-        return this;
-    }
-
-    boolean hides(int partition, Record record) {
-        return hidden.isPresent() && record.hasKey() && hidden.get().contains(partition, record);
     }
 
     /**
@@ -204,7 +193,7 @@ final class RecordDecoder {
         return Encoded.of(record.value(), lastHeader(record, Encoded.VALUE_HEADER));
     }
 
-    static byte[] lastHeader(Record record, String name) {
+    private static byte[] lastHeader(Record record, String name) {
         byte[] value = null;
         for (Header header : record.headers()) {
             value = header.key().equals(name) ? header.value() : value;

@@ -70,10 +70,8 @@ record RecordFilter(
         return value.isEmpty() && headerName.isEmpty() && where.isEmpty();
     }
 
-    /** Tests a record. A filter with a key omits erased records, as the key index does. */
     boolean matches(int partition, Record record, RecordDecoder decoder) {
         return matchesContent(record, decoder)
-                && (key.isEmpty() || !decoder.hides(partition, record))
                 && (where.isEmpty() || where.get().matches(input(partition, record, decoder)));
     }
 

@@ -97,7 +97,7 @@ public final class RecordRoutes {
 
     private CompletableFuture<Response> readPage(Call call, TopicImage topic, RecordQuery query) {
         RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
+        RecordDecoder decoder = RecordDecoder.of(call, schemas);
         return new KeyFilters(call, cluster, source, query, decoder)
                 .page(readings)
                 .thenCompose(page -> {

@@ -107,7 +107,7 @@ record RecordStreams(
         Caller caller = call.caller();
         authorize(caller, topic);
         RecordSource source = new RecordSource(call.client(), topic);
-        RecordDecoder decoder = RecordDecoder.of(call, schemas).hiding(new HiddenRecords(cluster::image, topic));
+        RecordDecoder decoder = RecordDecoder.of(call, schemas);
         RecordQuery given = RecordQuery.of(call, cluster, topic, last, forApplications);
         boolean all = call.query().text("partition", "").isEmpty();
         OptionalInt home = forApplications && all

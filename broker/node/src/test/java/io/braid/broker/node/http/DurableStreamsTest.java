@@ -180,7 +180,7 @@ class DurableStreamsTest {
 
         assertThat(page.text()).isEqualTo("<script>1</script>");
         assertThat(page.header("content-security-policy")).startsWith("sandbox;");
-        assertThat(page.header("cache-control")).isEqualTo("private, no-cache");
+        assertThat(page.header("cache-control")).isEqualTo("no-store");
         assertThat(new TestHttpClient(node.adminAddress())
                         .get(ROOT + "page.html")
                         .status())

@@ -42,6 +42,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the results that each kind of reader gets from a topic with erased records. */
 @Timeout(120)
@@ -109,7 +111,8 @@ class ErasedKeysTest {
             batch(plain, topic, "ann=new");
             assertThat(history(topic, "ann")).containsExactly(11L);
             List<String> viewed = consume("shop", "read_uncommitted");
-            assertThat(viewed.removeIf(record -> record.endsWith("SECRET"))).isTrue();
+            assertThat(viewed).hasSize(4).noneMatch(record -> record.endsWith("SECRET"));
+            assertThat(consume(topic, "read_uncommitted")).containsExactly("1:1", "6:aborted", "9:2", "11:new");
 
             metadata.move(topic, 0);
             assertThat(consume(topic, "read_uncommitted")).containsExactly("1:1", "6:aborted", "9:2", "11:new");
@@ -127,6 +130,48 @@ class ErasedKeysTest {
                     .map(record -> record.split(":", -1)[1])
                     .containsExactlyInAnyOrder("1", "2", "new", "3");
             assertThat(dequeue(name, 4)).containsExactlyInAnyOrder("1", "2", "new", "3");
+        }
+    }
+
+    /** The filtered batches are much smaller than the stored ones, but the response must still list the later abort. */
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "zstd"})
+    void noReaderReceivesErasedRecordsBeforeTheirRewrite(String codec) throws Exception {
+        String topic = codec + ".orders";
+        create(topic, Map.of());
+        admin.createTopics(List.of(new NewTopic(codec, Optional.empty(), Optional.empty())
+                        .configs(Map.of("view.of", codec + "."))))
+                .all()
+                .get();
+        String hidden = "ann=" + "HIDDEN".repeat(1000);
+        try (var plain = node.producer("linger.ms", "10000", "compression.type", codec);
+                var transactional = node.producer("transactional.id", codec)) {
+            batch(plain, topic, hidden, "bob=1", hidden);
+            batch(plain, topic, hidden);
+            transactional.initTransactions();
+            transactional.beginTransaction();
+            batch(transactional, topic, "bob=aborted");
+            transactional.abortTransaction();
+            batch(plain, topic, "bob=2");
+            batch(plain, topic, hidden);
+        }
+        Waits.await("the abort is complete")
+                .until(() -> consume(topic, "read_committed").size() == 6);
+
+        erase(topic, "ann", ErasureTarget.Kind.KEYS, topic, LATER);
+
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
+        assertThat(http.get("/v1/topics/" + topic + "/records/0/0").status()).isEqualTo(404);
+        for (String name : List.of(topic, codec)) {
+            assertThat(consume(name, "read_committed"))
+                    .map(record -> record.split(":", -1)[1])
+                    .containsExactly("1", "2");
+            assertThat(dequeue(name, 2)).containsExactly("1", "2");
+            for (String filter : List.of("", "&key=ann", "&key=an*")) {
+                TestHttpClient.Reply page = http.get("/v1/topics/" + name + "/records?from=earliest" + filter);
+                assertThat(page.json().path("records")).hasSize(filter.isEmpty() ? 2 : 0);
+                assertThat(page.json().path("end").asBoolean()).isTrue();
+            }
         }
     }
 
@@ -156,7 +201,7 @@ class ErasedKeysTest {
             batch(producer, "lossy", "ann=new");
         }
         assertThat(history("lossy", "ann")).containsExactly(7L);
-        assertThat(dequeue("lossy", 3)).contains("1", "new");
+        assertThat(dequeue("lossy", 2)).containsExactly("1", "new");
 
         metadata.move("lossy", 0);
 
@@ -178,7 +223,9 @@ class ErasedKeysTest {
 
         erase("jobs", "ann", ErasureTarget.Kind.DEAD_LETTERS, "letters", LATER);
         assertThat(history("letters", "ann")).containsExactly(1L);
-        erase("customer", null, ErasureTarget.Kind.DEAD_LETTERS, "letters", NOW);
+        erase("customer", null, ErasureTarget.Kind.DEAD_LETTERS, "letters", LATER);
+        assertThat(consume("letters", "read_committed")).containsExactly("1:1", "2:2");
+        erase("letters", "nobody", ErasureTarget.Kind.KEYS, "letters", NOW);
 
         awaitAbsent("BY-KEY");
         awaitAbsent("BY-TOPIC");

@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.queue.core.CircularLettersException;
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Content;
-import io.braid.image.ClusterImage;
-import io.braid.image.ErasedKeys;
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.image.Erasure;
-import io.braid.image.ErasureTarget;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
@@ -24,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -78,18 +75,18 @@ public final class DeadLetterRecords {
     private final QueueLog log;
     private final DeadLetterBatch batch;
     private final String destination;
-    private final ClusterImage image;
+    private final ErasureIndex erasures;
     private final Set<Long> circular = new HashSet<>();
     private final Map<Long, Letter> letters = new LinkedHashMap<>();
 
     /** Negative once the copies exceed their memory. */
     private long bytesLeft;
 
-    public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, String destination, ClusterImage image) {
+    public DeadLetterRecords(QueueLog log, DeadLetterBatch batch, String destination, ErasureIndex erasures) {
         this.log = log;
         this.batch = batch;
         this.destination = destination;
-        this.image = image;
+        this.erasures = erasures;
     }
 
     /**
@@ -175,7 +172,8 @@ public final class DeadLetterRecords {
         letter.offset = record.offset();
         letter.note = batch.content() == Content.TOO_LARGE ? " It is too large to copy." : "";
         String path = batch.content() == Content.COPIED ? copy(record, letter) : readPath(record);
-        if (batch.content() == Content.COPIED && isErased(letter, record.timestamp())) {
+        if (batch.content() == Content.COPIED
+                && erasures.erasesLetter(letter.key, record.timestamp(), letter.earlier)) {
             letter.key = null;
             letter.value = null;
             letter.headers.clear();
@@ -194,24 +192,6 @@ public final class DeadLetterRecords {
                 circular.add(offset);
             }
         }
-    }
-
-    /** Queues deliver an erased record until its segment is rewritten, but must not create another copy of it. */
-    private boolean isErased(Letter letter, long timestampMs) {
-        Map<Uuid, Uuid> hashes = new HashMap<>();
-        return image.erasures().active().stream()
-                .filter(erasure -> erasure.erasesTopics()
-                        || (letter.key != null
-                                && erasure.keys()
-                                        .contains(hashes.computeIfAbsent(
-                                                erasure.keys().salt(),
-                                                salt -> ErasedKeys.hash(salt, ByteBuffer.wrap(letter.key))))))
-                .anyMatch(erasure -> erasure.erasesLetter(timestampMs, letter.earlier::get)
-                        || erasure.targets().stream()
-                                .anyMatch(target -> target.kind() == ErasureTarget.Kind.KEYS
-                                        && target.name().equals(letter.topic)
-                                        && image.hasTopic(target.topicId())
-                                        && letter.offset < target.endOffset(letter.partition)));
     }
 
     /** Returns a record's path, or "". */
