@@ -5,6 +5,8 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
+import io.braid.log.damage.EntryRepair;
+import io.braid.log.damage.Hole;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.LogFlusher;
@@ -43,6 +45,7 @@ import io.braid.log.retention.RetentionScan;
 import io.braid.log.segment.FilePins;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
+import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionKey;
@@ -56,6 +59,7 @@ import io.braid.log.write.GroupFlusher;
 import io.braid.log.write.SegmentPreallocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -99,6 +103,8 @@ public final class SharedLog implements AutoCloseable {
     private LogArchive archive;
     private IntPredicate rowUsers = row -> true;
     private Optional<LostEntries> lost = Optional.empty();
+    private Optional<EntryRepair> replay = Optional.empty();
+    private long recoveredLsn;
     private long firstPollMs = Long.MAX_VALUE;
     private long confirmedLsn; // The commit LSN that the replica has reported since the log was opened.
     private boolean deleted;
@@ -358,6 +364,49 @@ public final class SharedLog implements AutoCloseable {
         }
         PartitionView view = view(row);
         return () -> view.batchAt(baseOffset);
+    }
+
+    /**
+     * Returns a read of the intact entries in a range for a replica that patches them. It omits merged entries, and those that the
+     * other log may not share. The read blocks, and any thread may run it.
+     *
+     * @param epoch see {@link EntryRepair#epochOf}
+     */
+    public IoSupplier<ByteBuffer> entriesAt(long fromLsn, long toLsn, int epoch) {
+        EpochEndLsn shared = tables.epochs.endOf(epoch, nextLsn());
+        long endLsn = shared.leaderEpoch() == epoch ? Math.min(toLsn, shared.endLsn()) : fromLsn;
+        EntryView view = entries();
+        return () -> view.intactEntries(fromLsn, endLsn, epoch, Hole.MAX_BYTES);
+    }
+
+    /** Starts an attempt to fill the log's holes. */
+    public EntryRepair repairEntries() {
+        Optional<LostEntries> gap = lost.filter(entries -> entries.toLsn() > entries.fromLsn());
+        return new EntryRepair(
+                context,
+                tail.logTag(),
+                damage(),
+                segments.all(),
+                tables.epochs.copy(),
+                entries().offsets().countedFrom(),
+                gap,
+                gap.filter(entries -> nextLsn() == recoveredLsn && canReplayTo(entries.fromLsn()))
+                        .isPresent());
+    }
+
+    /** Makes {@link #close} complete a repair that needs a replay. Returns false if the log has continued meanwhile. */
+    public boolean replayAfterClose(EntryRepair repair) {
+        if (repair.isOf(segments.all())
+                && nextLsn() == recoveredLsn
+                && lost.filter(gap -> canReplayTo(gap.fromLsn())).isPresent()) {
+            replay = Optional.of(repair);
+        }
+        return awaitsReplay();
+    }
+
+    /** Returns whether the log must be closed and opened again, without any further change. */
+    public boolean awaitsReplay() {
+        return replay.isPresent();
     }
 
     /** Returns an LSN below which this log has held committed entries, also before it was opened. Any thread. */
@@ -682,7 +731,8 @@ public final class SharedLog implements AutoCloseable {
         tables = recovered.tables();
         tables.eviction().users(row -> rowUsers.test(row));
         segments = recovered.segments();
-        damage().onRecovered(recovered.damage());
+        damage().onRecovered(recovered.damage(), suspectHolders(recovered.lost()));
+        recoveredLsn = recovered.nextLsn();
         lost = recovered
                 .lost()
                 .or(() -> missingEntries(recovered.nextLsn()))
@@ -696,6 +746,25 @@ public final class SharedLog implements AutoCloseable {
         maintenance.start(recovered.manifest(), recovered.deleted());
         archive = new LogArchive(context, archiveAccess, recovered.archive());
         compaction.start();
+    }
+
+    /** Has the segments of lost entries checked. Returns them, or none if they do not cover all those entries. */
+    private List<Segment> suspectHolders(Optional<LostEntries> lostEntries) {
+        List<Segment> holders = lostEntries.stream()
+                .flatMap(gap -> segments.all().stream()
+                        .filter(one -> one.firstLsn() <= gap.toLsn() && one.endLsn() >= gap.fromLsn()))
+                .toList();
+        holders.forEach(segment -> segment.file().suspect());
+        long lsn = lostEntries.map(LostEntries::fromLsn).orElse(0L);
+        long toLsn = lostEntries.map(LostEntries::toLsn).orElse(0L);
+        List<Segment> covering = new ArrayList<>();
+        for (Segment segment : holders) {
+            if (lsn < toLsn && segment.firstLsn() <= lsn && lsn < segment.endLsn()) {
+                covering.add(segment);
+                lsn = segment.endLsn();
+            }
+        }
+        return lsn >= toLsn ? covering : List.of();
     }
 
     private Optional<LostEntries> missingEntries(long nextLsn) {
@@ -739,6 +808,10 @@ public final class SharedLog implements AutoCloseable {
                 compaction.changes().finish();
                 maintenance.finish();
                 commitMark.raise(safeLsn());
+                if (replay.filter(repair -> canReplayTo(lost.orElseThrow().fromLsn()))
+                        .isPresent()) {
+                    replay.get().prepareReplay();
+                }
             }
         } finally {
             archive.stop();

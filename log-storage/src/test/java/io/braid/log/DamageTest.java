@@ -7,8 +7,11 @@ import io.braid.log.compact.CompactionBudget;
 import io.braid.log.config.LogConfig;
 import io.braid.log.config.RewriteConfig;
 import io.braid.log.damage.DamagedBatch;
+import io.braid.log.damage.EntryRepair;
+import io.braid.log.damage.Hole;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
+import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.read.EntryReader;
@@ -105,6 +108,7 @@ class DamageTest {
                 assertThatIOException().isThrownBy(log::verify);
             }
             patch(log, peer);
+            fill(log, peer);
             if (!log.log.damage().needsCopy()) {
                 assertThat(failedReads(log)).isZero();
             }
@@ -168,6 +172,179 @@ class DamageTest {
                     .get()
                     .orElseThrow();
             assertThat(log.log.damage().patch(batch, copy)).isTrue();
+        }
+    }
+
+    /** Fills the holes from one peer, and reopens the log if it has a gap. */
+    private static void fill(LogFixture log, LogFixture peer) throws IOException {
+        EntryRepair repair = log.log.repairEntries();
+        for (Hole hole : repair.holes()) {
+            if (!repair.correct(hole)) {
+                repair.patch(
+                        hole,
+                        List.of(peer.log
+                                .entriesAt(hole.fromLsn(), hole.toLsn(), repair.epochOf(hole))
+                                .get()));
+            }
+        }
+        if (repair.needsReplay() && log.log.replayAfterClose(repair)) {
+            log.reopen();
+            settle(log);
+        }
+    }
+
+    /** Overwrites the bytes from a batch's header, including its frame, to the header of a later batch. */
+    private static void erase(LogFixture log, int first, int last) throws IOException {
+        long from = locate(log, first).position() - EntryHeader.SIZE - 4;
+        byte[] garbage = new byte[(int) (locate(log, last).position() - from)];
+        new Random(first).nextBytes(garbage);
+        DurableFiles.overwrite(fileOf(log, locate(log, first)), from, ByteBuffer.wrap(garbage));
+    }
+
+    private void assertRepaired(LogFixture log) throws IOException {
+        assertThat(log.log.damage().describe()).isEmpty();
+        assertThat(failedReads(log)).isZero();
+        log.verify();
+        log.corrupted = false;
+        log.reopen();
+        assertThat(log.log.lostEntries()).isEmpty();
+        assertThat(failedReads(log)).isZero();
+    }
+
+    /** Covers the first and last entries of segments, and the active segment. */
+    @Test
+    void replicasWithCorruptHeadersInDifferentPlacesRepairEachOther() throws IOException {
+        try (LogFixture one = write("one");
+                LogFixture other = write("other")) {
+            erase(one, 31, 33);
+            erase(one, 55, 55);
+            erase(one, 85, 86);
+            erase(other, 34, 34);
+            erase(other, 56, 60);
+            scrub(one);
+            scrub(other);
+            assertThat(one.log.damage().describe()).contains("-1 offsets 10..10", "-1 offsets 18..18");
+
+            fill(one, other);
+            fill(other, one);
+
+            assertRepaired(one);
+            assertRepaired(other);
+        }
+    }
+
+    @Test
+    void holeIsCombinedFromSeveralReplicasThatHaveItsEpoch() throws IOException {
+        try (LogFixture log = write("log");
+                LogFixture one = write("one");
+                LogFixture other = write("other")) {
+            erase(log, 41, 43);
+            erase(one, 41, 41);
+            erase(other, 43, 43);
+            scrub(log);
+            EntryRepair repair = log.log.repairEntries();
+            Hole hole = repair.holes().get(0);
+            ByteBuffer first = one.log.entriesAt(41, 44, 0).get();
+
+            assertThat(one.log.entriesAt(41, 44, 1).get().hasRemaining()).isFalse();
+            assertThat(repair.patch(hole, List.of(first))).isFalse();
+            assertThat(repair.patch(
+                            hole, List.of(first, other.log.entriesAt(41, 44, 0).get())))
+                    .isTrue();
+            assertRepaired(log);
+        }
+    }
+
+    /** Covers the frame, and each field of the header. */
+    @ParameterizedTest
+    @ValueSource(ints = {-68, -65, -64, -60, -59, -57, -49, -45, -41, -30, -18, -9, -1})
+    void flippedBitInAHeaderNeedsNoOtherReplica(int at) throws IOException {
+        try (LogFixture log = write("log")) {
+            flipBatch(log, 42, at);
+            scrub(log);
+            EntryRepair repair = log.log.repairEntries();
+
+            assertThat(repair.correct(repair.holes().get(0))).isTrue();
+            assertRepaired(log);
+        }
+    }
+
+    @Test
+    void gapsThatRecoveryFindsAfterACrashAreNamedAndReplayed() throws IOException {
+        try (LogFixture one = write("one");
+                LogFixture other = write("other")) {
+            flipBatch(one, 83, 62);
+            erase(other, 85, 87);
+            for (LogFixture log : List.of(one, other)) {
+                log.kill(log.path.resolveSibling(log.path.getFileName() + "-killed"));
+                settle(log);
+                assertThat(log.log.lostEntries()).isPresent();
+            }
+            other.reopen(); // Its checkpoint now hides the gap.
+            settle(other);
+            assertThat(one.log.damage().describe()).contains("-2 offsets 27..27");
+
+            fill(other, one);
+            fill(one, other);
+
+            assertRepaired(one);
+            assertRepaired(other);
+        }
+    }
+
+    @Test
+    void logThatHasContinuedAfterAGapRejectsItsBatches() throws IOException {
+        try (LogFixture log = write("log");
+                LogFixture peer = write("peer")) {
+            flipBatch(log, 87, 62);
+            log.kill(temp.resolve("killed"));
+            ByteBuffer reused = log.append(0, 1, 30);
+            settle(log);
+
+            fill(log, peer);
+
+            assertThat(log.log.damage().isDamaged()).isTrue();
+            assertThat(log.view(0).readCopy(29, 1, Long.MAX_VALUE)).isEqualTo(reused);
+        }
+    }
+
+    @Test
+    void followerPassesTheFillersOfEntriesThatNobodyHas() throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), CONFIG).withManualClock();
+                LogFixture follower = new LogFixture(temp.resolve("follower"), CONFIG)) {
+            log.corrupted = true;
+            log.countRecords();
+            for (int i = 0; i < 12; i++) {
+                written.add(log.append(i % PARTITIONS, i < PARTITIONS ? 1 : 20, 5));
+            }
+            log.log.flusher().flush();
+            flipBatch(log, 3, 62); // Recovery omits it from the index.
+            log.kill(temp.resolve("killed"));
+            settle(log);
+            erase(log, 1, 1);
+            scrub(log);
+
+            EntryRepair repair = log.log.repairEntries();
+            for (Hole hole : repair.holes()) {
+                assertThat(repair.discard(hole)).isTrue();
+            }
+            log.log.damage().acceptLoss();
+            settle(log);
+            EntryRun run = new EntryReader()
+                    .read(log.log.entries(), 0, 1 << 20, LogFixture.ALLOC)
+                    .contiguous();
+            follower.log.appendReplicated(run.buffer(), log.nowMs);
+            run.release();
+
+            log.verify();
+            assertThat(follower.log.nextLsn()).isEqualTo(log.log.nextLsn());
+            for (LogFixture each : List.of(log, follower)) {
+                assertThatIOException()
+                        .isThrownBy(() -> each.view(0).readCopy(1, 1, Long.MAX_VALUE))
+                        .withMessageStartingWith("offsets 1..20 are corrupt");
+                assertThat(each.view(0).readCopy(21, 1, Long.MAX_VALUE)).isEqualTo(written.get(6));
+                assertThat(each.view(1).readCopy(0, 1, Long.MAX_VALUE)).isEqualTo(written.get(1));
+            }
         }
     }
 

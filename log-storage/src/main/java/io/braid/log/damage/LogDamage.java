@@ -10,7 +10,9 @@ import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.files.LogContext;
 import io.braid.log.index.BatchLocation;
+import io.braid.log.recovery.HeldBatches;
 import io.braid.log.segment.Segment;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -50,6 +53,7 @@ public final class LogDamage {
     private final Object checking = new Object();
 
     private Optional<String> loss = Optional.empty();
+    private List<Segment> lossHolders = List.of();
     private volatile boolean beyondRepair;
     private Segment lastSuspect;
     private long lastSuspectMs;
@@ -60,18 +64,33 @@ public final class LogDamage {
         this.whileOpen = whileOpen;
     }
 
-    /** Sets the entries or state that the last recovery could not restore. */
-    public synchronized void onRecovered(Optional<String> lost) {
+    /**
+     * Sets the entries or state that the last recovery could not restore.
+     *
+     * @param holders the segments of all lost entries, or none if some have no segment
+     */
+    public synchronized void onRecovered(Optional<String> lost, List<Segment> holders) {
         loss = lost;
+        lossHolders = holders;
+    }
+
+    /** Forgets the loss, because an operator has chosen this log. The findings remain. */
+    public void acceptLoss() {
+        onRecovered(Optional.empty(), List.of());
+    }
+
+    /** Retention deletes a segment only if none of its records is readable, which ends their loss. */
+    private Optional<String> loss() {
+        return !lossHolders.isEmpty() && lossHolders.stream().allMatch(Segment::isDeleted) ? Optional.empty() : loss;
     }
 
     public synchronized boolean isDamaged() {
-        return loss.isPresent() || !current().isEmpty();
+        return loss().isPresent() || !current().isEmpty();
     }
 
-    /** Returns whether some corruption is beyond patches, so that only a copy of another replica's log repairs this one. */
+    /** Returns whether some corruption is outside batches, so that only an {@link EntryRepair} or a copy of another log repairs it. */
     public synchronized boolean needsCopy() {
-        return loss.isPresent()
+        return loss().isPresent()
                 || current().values().stream().anyMatch(file -> file.batches().isEmpty());
     }
 
@@ -83,17 +102,40 @@ public final class LogDamage {
                 .toList();
     }
 
+    synchronized List<Hole> holes() {
+        return current().values().stream()
+                .flatMap(file -> file.holes().stream())
+                .toList();
+    }
+
+    /** Returns whether no segment is damaged or awaits a check. Waits for a running check. */
+    boolean areIntact(List<Segment> segments) {
+        synchronized (checking) {
+            return segments.stream().noneMatch(segment -> segment.file().isSuspect() || isDamaged(segment));
+        }
+    }
+
     /** Names the first corrupt files and offsets in one line, which is empty if the log is not damaged. */
-    public synchronized String describe() {
-        List<String> parts = new ArrayList<>(loss.stream().toList());
+    public String describe() {
+        return describe(HeldBatches::partition);
+    }
+
+    /** Like {@link #describe()}, with other names for the partitions. */
+    public synchronized String describe(Function<PartitionKey, String> names) {
+        List<String> parts = new ArrayList<>(loss().stream().toList());
         current()
                 .forEach((segment, file) -> parts.add(segment.file().path().getFileName() + " at position "
-                        + file.position() + ": " + describe(file)));
+                        + file.position() + ": " + describe(file, names)));
         return firstOf(parts, "; ");
     }
 
-    private static String describe(Findings file) {
-        return file.batches().isEmpty() ? file.reason() : firstOf(file.batches(), ", ") + " are corrupt";
+    private static String describe(Findings file, Function<PartitionKey, String> names) {
+        List<String> affected =
+                file.affected().stream().map(lost -> lost.describe(names)).toList();
+        if (affected.isEmpty()) {
+            return file.reason();
+        }
+        return (file.batches().isEmpty() ? file.reason() + ", so " : "") + firstOf(affected, ", ") + " are corrupt";
     }
 
     private static String firstOf(List<?> parts, String separator) {
@@ -147,7 +189,11 @@ public final class LogDamage {
         lastSuspect = null;
         if (!segment.isDropped() && !file.equals(found.put(segment, file))) {
             context.onCorruption(
-                    segment.firstLsn(), segment.endLsn(), segment.file().path(), file.position(), describe(file));
+                    segment.firstLsn(),
+                    segment.endLsn(),
+                    segment.file().path(),
+                    file.position(),
+                    describe(file, HeldBatches::partition));
         }
     }
 
@@ -182,6 +228,22 @@ public final class LogDamage {
      */
     public boolean discard(DamagedBatch batch, boolean deleted) throws IOException {
         return (deleted || FillerBatch.isReadable(batch.at())) && overwrite(batch, FillerBatch.of(batch.at()), false);
+    }
+
+    /** Durably writes a hole's entries, and checks the file again. Returns whether that changed its holes. Blocks. */
+    boolean fill(HolePatch patch) throws IOException {
+        Segment segment = patch.hole().segment();
+        List<Hole> before = holes();
+        whileOpen.run(() -> {
+            synchronized (checking) {
+                if (isDamaged(segment) && !segment.isDropped()) {
+                    patch.write(logTag.getAsInt());
+                    segment.forgetFileCrc();
+                    check(segment);
+                }
+            }
+        });
+        return !holes().equals(before);
     }
 
     /** Records whether the last attempt at a repair has found no intact copy. */
@@ -251,7 +313,9 @@ public final class LogDamage {
                 ? List.of()
                 : file.batches().stream().filter(other -> !other.equals(batch)).toList();
         if (!rest.isEmpty()) {
-            found.put(segment, new Findings(rest.get(0).at().position(), file.reason(), rest));
+            found.put(
+                    segment,
+                    new Findings(rest.get(0).at().position(), file.reason(), rest, List.of(), LostOffsets.of(rest)));
         }
         return !rest.isEmpty();
     }

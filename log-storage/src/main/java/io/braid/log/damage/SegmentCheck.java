@@ -1,5 +1,6 @@
 package io.braid.log.damage;
 
+import io.braid.log.disk.IoFunction;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
@@ -16,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.zip.CRC32C;
@@ -42,8 +44,11 @@ public final class SegmentCheck implements SortedFile.Visitor {
      *
      * @param position the position of the first corruption
      * @param batches the corrupt batches, or none if patches cannot repair the file
+     * @param holes the entries that an unsorted segment lacks, including those of the batches
+     * @param affected the records that readers cannot get, as far as they are known
      */
-    record Findings(long position, String reason, List<DamagedBatch> batches) {}
+    record Findings(
+            long position, String reason, List<DamagedBatch> batches, List<Hole> holes, List<LostOffsets> affected) {}
 
     public SegmentCheck(SegmentStore store, Path path, int logTag) {
         this.store = store;
@@ -138,30 +143,80 @@ public final class SegmentCheck implements SortedFile.Visitor {
     /** Describes the corruption of a segment that is not intact. */
     Findings findings(Segment segment) {
         List<DamagedBatch> batches = new ArrayList<>();
-        if (patchable && ranges.size() <= MAX_PATCHES) {
-            try (RangeReader reader = store.open(path)) {
-                findBatches(segment.index(), reader, batches);
-            } catch (IOException e) {
-                batches.clear(); // Without its index, the file does not show which batches it had.
+        List<Hole> holes = new ArrayList<>();
+        List<LostOffsets> affected = new ArrayList<>();
+        try (RangeReader reader = store.open(path)) {
+            if (patchable && ranges.size() <= MAX_PATCHES) {
+                batches.addAll(batchesWhere(segment.index(), at -> overlapsRange(at) && !isIntact(reader, at)));
             }
+            if (!segment.isSorted() && !segment.isCompacted()) {
+                holes.addAll(findHoles(segment, reader));
+            }
+            for (Hole hole : holes) {
+                affected.addAll(LostOffsets.in(hole));
+            }
+        } catch (IOException e) {
+            // Without its index, the file does not show which batches it had.
         }
-        return new Findings(position, reason, batches.size() > MAX_PATCHES ? List.of() : batches);
+        try {
+            if (holes.isEmpty()) {
+                affected.addAll(LostOffsets.of(
+                        patchable
+                                ? batches
+                                : batchesWhere(segment.index(), at -> at.position() + at.sizeBytes() > position)));
+            }
+        } catch (IOException e) {
+            // The reason has to suffice.
+        }
+        return new Findings(position, reason, batches.size() > MAX_PATCHES ? List.of() : batches, holes, affected);
     }
 
-    private void findBatches(SegmentIndex index, RangeReader reader, List<DamagedBatch> found) throws IOException {
+    private List<Hole> findHoles(Segment segment, RangeReader reader) throws IOException {
+        List<Hole> holes = Hole.find(segment, reader, logTag);
+        if (holes.isEmpty()) {
+            return List.of(new Hole(segment, 0, 0, segment.firstLsn(), segment.firstLsn()));
+        }
+        return holes.stream()
+                .filter(hole -> hole.to() - hole.from() <= Hole.MAX_BYTES)
+                .limit(MAX_PATCHES)
+                .toList();
+    }
+
+    private static boolean isIntact(RangeReader reader, BatchLocation at) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(at.sizeBytes());
+        return reader.read(bytes, at.position()) && at.isIntact(bytes.flip(), 0);
+    }
+
+    /** Returns the indexed batches of a hole, sorted by position. */
+    static List<DamagedBatch> batchesIn(Hole hole) throws IOException {
+        List<DamagedBatch> batches = batchesWhere(
+                hole.segment().index(),
+                at -> at.position() >= hole.from() && at.position() < hole.to(),
+                Integer.MAX_VALUE);
+        batches.sort(Comparator.comparingLong(batch -> batch.at().position()));
+        return batches;
+    }
+
+    private static List<DamagedBatch> batchesWhere(SegmentIndex index, IoFunction<BatchLocation, Boolean> test)
+            throws IOException {
+        return batchesWhere(index, test, MAX_PATCHES);
+    }
+
+    /** Stops after the first batch beyond a limit. */
+    private static List<DamagedBatch> batchesWhere(
+            SegmentIndex index, IoFunction<BatchLocation, Boolean> test, int limit) throws IOException {
+        List<DamagedBatch> found = new ArrayList<>();
         RowCursor cursor = new RowCursor();
         index.forEach(entry -> {
-            for (int i = 0; i < entry.batches() && found.size() <= MAX_PATCHES; i++) {
+            for (int i = 0; i < entry.batches() && found.size() <= limit; i++) {
                 BatchLocation at = index.batch(cursor, entry.firstRow() + i);
-                if (overlapsRange(at)) {
-                    ByteBuffer bytes = ByteBuffer.allocate(at.sizeBytes());
-                    if (!reader.read(bytes, at.position()) || !at.isIntact(bytes.flip(), 0)) {
-                        found.add(new DamagedBatch(entry.key(), at));
-                    }
+                if (test.apply(at)) {
+                    found.add(new DamagedBatch(entry.key(), at));
                 }
             }
-            return found.size() <= MAX_PATCHES;
+            return found.size() <= limit;
         });
+        return found;
     }
 
     private boolean overlapsRange(BatchLocation at) {

@@ -243,6 +243,11 @@ public final class EntryHeader {
         return (long) SIZE + taggedLength(buffer, at) + Integer.toUnsignedLong(payloadLength(buffer, at));
     }
 
+    /** Returns the size of a valid entry with its padding. */
+    public static int paddedLength(ByteBuffer buffer, int at) {
+        return (int) align(length(buffer, at));
+    }
+
     public static long topicIdMsb(ByteBuffer buffer, int at) {
         return buffer.getLong(at + TOPIC_ID_MSB);
     }

@@ -1,11 +1,16 @@
 package io.braid.log.read;
 
 import io.braid.log.disk.SegmentDeletedException;
+import io.braid.log.entry.EntryHeader;
+import io.braid.log.entry.EntryScanner;
 import io.braid.log.index.LsnMarks;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentSet;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 
@@ -156,6 +161,51 @@ public final class EntryView {
     /** Returns the span that contains the offset before this one; empty at the start of the log. */
     public Optional<SegmentSpan> spanBefore(long offset) {
         return offset <= offsets.of(firstLsn()) ? Optional.empty() : spanFrom(offset - 1);
+    }
+
+    /**
+     * Returns the intact entries of a range with their padding, and without frames. Omits corrupt and merged entries, and those after an
+     * epoch. Blocks.
+     */
+    public ByteBuffer intactEntries(long fromLsn, long toLsn, int lastEpoch, int maxBytes) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (Segment segment : segments) {
+            Extent extent = extent(segment);
+            if (segment.firstLsn() < toLsn
+                    && extent.endLsn() > fromLsn
+                    && !segment.isSorted()
+                    && !segment.file().isMissing()) {
+                copyIntact(extent, fromLsn, toLsn, lastEpoch, maxBytes, out);
+            }
+        }
+        checkNotTruncated();
+        return ByteBuffer.wrap(out.toByteArray());
+    }
+
+    private void copyIntact(
+            Extent extent, long fromLsn, long toLsn, int lastEpoch, int maxBytes, ByteArrayOutputStream out)
+            throws IOException {
+        LsnMarks marks = marks(extent.segment());
+        int mark = marks.floorLsn(fromLsn);
+        SegmentFile file = extent.segment().retainFile();
+        try {
+            EntryScanner scanner = EntryScanner.onHeap(file.reader(), logTag, mark < 0 ? 0 : marks.position(mark));
+            scanner.bufferEntireEntries();
+            while (scanner.search(fromLsn - 1)
+                    && scanner.lsn() < toLsn
+                    && scanner.endPosition() <= extent.endPosition()
+                    && out.size() + scanner.endPosition() - scanner.entryPosition() <= maxBytes) {
+                ByteBuffer buffer = scanner.buffer();
+                int at = scanner.header();
+                if (!EntryHeader.isTruncation(buffer, at) && EntryHeader.leaderEpoch(buffer, at) <= lastEpoch) {
+                    byte[] entry = new byte[EntryHeader.paddedLength(buffer, at)];
+                    buffer.get(at, entry, 0, scanner.payload() - at + EntryHeader.payloadLength(buffer, at));
+                    out.writeBytes(entry);
+                }
+            }
+        } finally {
+            file.release();
+        }
     }
 
     /** Returns the segment that holds an entry of this view. */

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * Remembers a gap in the middle of a log, which a checkpoint would hide from the next recovery. The replica could then rejoin the
  * ISR without committed entries. The marker is an empty file whose name holds the LSNs. Stateless; blocks.
  */
-final class GapMarker {
+public final class GapMarker {
     private static final Pattern NAME = Pattern.compile("gap-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})");
 
     private static final long UNKNOWN_END = 999_999_999_999_999_999L;
@@ -27,6 +27,16 @@ final class GapMarker {
         Path file = file(directory, gap, UNKNOWN_END);
         if (!Files.exists(file)) {
             Files.createFile(file);
+        }
+        DurableFiles.force(directory);
+    }
+
+    /** Durably removes the markers. No checkpoint may hide the gap from the next recovery. */
+    public static void remove(Path directory) throws IOException {
+        for (Path file : DurableFiles.list(directory)) {
+            if (NAME.matcher(file.getFileName().toString()).matches()) {
+                Files.delete(file);
+            }
         }
         DurableFiles.force(directory);
     }

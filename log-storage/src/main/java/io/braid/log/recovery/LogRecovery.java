@@ -230,8 +230,7 @@ public final class LogRecovery {
         }
         return report.lost()
                 .filter(gap -> gap.toLsn() > gap.fromLsn())
-                .map(gap -> "the entries from LSN " + gap.fromLsn() + " to " + gap.toLsn() + " are incomplete: "
-                        + gap.reason());
+                .map(gap -> "the entries from LSN " + gap.fromLsn() + " to " + gap.toLsn() + " are incomplete");
     }
 
     private void addLost(Collection<SegmentManifest.Lost> lost) throws IOException {

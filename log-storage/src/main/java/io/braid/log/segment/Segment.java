@@ -426,7 +426,7 @@ public final class Segment {
     }
 
     /** Returns whether the segment was deleted as dead. It may still be in the segment list for a moment. */
-    boolean isDeleted() {
+    public boolean isDeleted() {
         return deleted;
     }
 

@@ -6,6 +6,7 @@ import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicaBatchRequest;
 import io.braid.broker.peer.ReplicaBatchResponse;
+import io.braid.broker.peer.ReplicaEntriesRequest;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.LogComparison;
@@ -33,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repairs this broker's damaged logs from other replicas. It first replaces single batches, which also works if every replica is
+ * Repairs this broker's damaged logs from other replicas. It first replaces single batches and entries, which also works if every replica is
  * damaged somewhere. If that is not enough and an in-sync replica is intact, the damaged one gives up its leadership and its place
- * in the ISR, and copies the leader's log. Its files stay until that copy is verified. A batch that no replica can provide stays
+ * in the ISR, and copies the leader's log. Its files stay until that copy is verified. A batch or entry that no replica can provide stays
  * corrupt until it is deleted, or an operator forces the election of its log. Thread-safe.
  */
 public final class ReplicaRepair implements Component {
@@ -51,6 +52,7 @@ public final class ReplicaRepair implements Component {
     private final Shards shards;
     private final PeerCalls peers;
     private final Executor disk;
+    private final HoleRepairs holes;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<Integer> replacing = ConcurrentHashMap.newKeySet();
 
@@ -64,11 +66,13 @@ public final class ReplicaRepair implements Component {
         this.shards = shards;
         this.peers = peers;
         this.disk = disk;
+        this.holes = new HoleRepairs(metadata, shards, peers, disk);
     }
 
     @Override
     public void addTo(PeerHandlers handlers) {
         handlers.respond(ReplicationApis.REPLICA_BATCH, ReplicaBatchRequest.class, this::serve);
+        handlers.respond(ReplicationApis.REPLICA_ENTRIES, ReplicaEntriesRequest.class, holes::serve);
     }
 
     @Override
@@ -112,8 +116,16 @@ public final class ReplicaRepair implements Component {
                         .filter(broker ->
                                 broker != self && LogComparison.isRunning(image, broker) && repairs(image, broker))
                         .toList();
-                var unused = patchAll(id, damage, others, isLossAccepted(image, shard))
-                        .thenCompose(patched -> damage.needsCopy() || !patched
+                boolean lossAccepted = isLossAccepted(image, shard);
+                var unused = patchAll(id, damage, others, lossAccepted)
+                        .thenCompose(patched -> holes.fillAll(id, others, lossAccepted)
+                                .thenApply(progress -> {
+                                    if (lossAccepted) {
+                                        damage.acceptLoss();
+                                    }
+                                    return progress || (patched && !damage.needsCopy());
+                                }))
+                        .thenCompose(progress -> !progress
                                 ? mayReplace(shard, others)
                                         .whenComplete(
                                                 (wanted, failure) -> damage.beyondRepair(Boolean.FALSE.equals(wanted)))
@@ -229,7 +241,7 @@ public final class ReplicaRepair implements Component {
     }
 
     /** Tries one broker after the other, until one succeeds. */
-    private static CompletableFuture<Boolean> any(
+    static CompletableFuture<Boolean> any(
             List<Integer> brokers, Function<Integer, CompletableFuture<Boolean>> attempt) {
         CompletableFuture<Boolean> result = CompletableFuture.completedFuture(false);
         for (int broker : brokers) {

@@ -665,7 +665,8 @@ final class ShardHost {
         following.tick();
         if (offline) {
             failCalls(); // Not in goOffline, so that a failing step can report its own error first.
-            awaitsRebuild = (defective || log.stateIsCorrupt() || log.failedOnStore()) && !withdrawal.isPending();
+            awaitsRebuild = (defective || log.stateIsCorrupt() || log.failedOnStore() || log.awaitsReplay())
+                    && !withdrawal.isPending();
         } else {
             calls.removeIf(ShardCall::isDone);
             replica.tick(nowMs);

@@ -13,6 +13,7 @@ import io.braid.log.copy.LogSnapshot;
 import io.braid.log.copy.SnapshotInstall;
 import io.braid.log.copy.SnapshotManifest;
 import io.braid.log.damage.DamagedBatch;
+import io.braid.log.damage.EntryRepair;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.entry.EntryRun;
 import java.io.IOException;
@@ -156,6 +157,18 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
             }
             int row = replica.find(topicId, batch.partition().partition());
             return row < 0 || batch.lastOffset() < replica.logStartOffset(row);
+        });
+    }
+
+    /** Reopens a log, so that its tables get the entries of a repaired gap. Returns false if it is in use. Any thread. */
+    public CompletableFuture<Boolean> replay(int shardId, EntryRepair repair) {
+        return shards.query(shardId, Delivery.QUEUED, false, host -> {
+            boolean idle = !host.offline() && !host.awaitsWithdrawal() && host.leaderEpoch() < 0;
+            if (!idle || !host.log().replayAfterClose(repair)) {
+                return false;
+            }
+            host.retire();
+            return true;
         });
     }
 

@@ -10,6 +10,7 @@ import io.braid.broker.node.Waits;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.log.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -85,7 +86,26 @@ class ReplicaRepairTest {
     }
 
     @Test
-    void leaderWithATruncatedSegmentHandsOverAndCopiesTheLog() throws Exception {
+    void replicasWithGapsInDifferentPlacesRepairEachOther() throws Exception {
+        List.of(3, 2, 1).forEach(cluster::stop);
+        for (int node = 1; node <= 3; node++) {
+            Path segment = segment(node);
+            int from = text(segment).indexOf(VALUES.get(5 * node));
+            DurableFiles.overwrite(segment, from, ByteBuffer.allocate(400));
+            for (Path file : DurableFiles.list(segment.getParent())) {
+                if (file.getFileName().toString().matches("checkpoint-.*|.*\\.idx")) {
+                    Files.delete(file); // Recovery must now replay the segment.
+                }
+            }
+        }
+        cluster.startAll();
+
+        awaitAllRecords();
+        cluster.awaitInSync("t", 3);
+    }
+
+    @Test
+    void leaderWithATruncatedSegmentGetsItsRecordsBack() throws Exception {
         int leader = cluster.leader("t");
         Path segment = segment(leader);
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {

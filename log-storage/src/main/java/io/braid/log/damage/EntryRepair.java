@@ -1,0 +1,155 @@
+package io.braid.log.damage;
+
+import io.braid.log.disk.DurableFiles;
+import io.braid.log.entry.LostEntries;
+import io.braid.log.files.LogContext;
+import io.braid.log.files.LogFiles;
+import io.braid.log.recovery.GapMarker;
+import io.braid.log.segment.Segment;
+import io.braid.log.table.EpochTable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One attempt to fill the holes of a log. Created on the shard thread, and then used by one thread at a time; blocks.
+ *
+ * <p>Most holes are filled in place. But if recovery has skipped a hole, the log has a <em>gap</em>, and its tables lack those entries.
+ * They are then written while the log closes, and the next recovery replays them.
+ */
+public final class EntryRepair {
+    private final LogContext context;
+    private final int logTag;
+    private final LogDamage damage;
+    private final List<Segment> segments;
+    private final EpochTable epochs;
+    private final long countedFrom;
+    private final Optional<LostEntries> gap;
+    private final boolean mayReplay;
+    private final List<HolePatch> deferred = new ArrayList<>();
+
+    /** @param mayReplay whether the log ends where recovery left it, and can be replayed from the start of its gap */
+    public EntryRepair(
+            LogContext context,
+            int logTag,
+            LogDamage damage,
+            List<Segment> segments,
+            EpochTable epochs,
+            long countedFrom,
+            Optional<LostEntries> gap,
+            boolean mayReplay) {
+        this.context = context;
+        this.logTag = logTag;
+        this.damage = damage;
+        this.segments = segments;
+        this.epochs = epochs;
+        this.countedFrom = countedFrom;
+        this.gap = gap;
+        this.mayReplay = mayReplay && afterGap().stream().allMatch(one -> one.isSealed() && !one.isSorted());
+    }
+
+    private List<Segment> afterGap() {
+        return segments.stream()
+                .filter(one -> gap.isPresent() && one.endLsn() >= gap.get().fromLsn())
+                .toList();
+    }
+
+    /** Returns whether a log still has the segments for which this repair was prepared. */
+    public boolean isOf(List<Segment> current) {
+        return segments.equals(current);
+    }
+
+    public List<Hole> holes() {
+        List<Hole> holes = new ArrayList<>(damage.holes());
+        List<Segment> replayed = mayReplay ? afterGap() : List.of();
+        for (int i = 1; i < replayed.size(); i++) {
+            Segment before = replayed.get(i - 1);
+            if (before.endLsn() < replayed.get(i).firstLsn() && !before.file().isMissing()) {
+                holes.add(Hole.after(before, replayed.get(i).firstLsn()));
+            }
+        }
+        return holes;
+    }
+
+    private boolean isInGap(Hole hole) {
+        return gap.filter(lost -> hole.lacksEntries() && hole.fromLsn() < lost.toLsn() && hole.toLsn() > lost.fromLsn())
+                .isPresent();
+    }
+
+    /**
+     * Returns the epoch of an entry at or after the end of a hole. A log that has this epoch has the same entries up to there. The
+     * table misses an epoch that starts in a gap.
+     */
+    public int epochOf(Hole hole) {
+        return epochs.epochAt(isInGap(hole) ? hole.toLsn() : hole.toLsn() - 1);
+    }
+
+    /** Repairs corrupt frames, or a header with one flipped bit. Neither needs another replica. */
+    public boolean correct(Hole hole) throws IOException {
+        return apply(hole.lacksEntries() ? HoleEntries.correct(hole, logTag) : HolePatch.of(hole, List.of()));
+    }
+
+    /** Fills a hole with the results of {@link io.braid.log.SharedLog#entriesAt} on other replicas. */
+    public boolean patch(Hole hole, List<ByteBuffer> copies) throws IOException {
+        return apply(HoleEntries.combine(hole, copies));
+    }
+
+    private boolean apply(Optional<HolePatch> found) throws IOException {
+        if (found.isEmpty()) {
+            return false;
+        }
+        HolePatch patch = found.get();
+        if (mayReplay && (isInGap(patch.hole()) || patch.hole().growsFile())) {
+            return deferred.add(patch);
+        }
+        // A log that has continued without a batch may have reused its offsets.
+        return !patch.addsBatches() && damage.fill(patch);
+    }
+
+    /** Replaces a hole's entries with fillers, so that followers can pass it. */
+    public boolean discard(Hole hole) throws IOException {
+        Optional<HolePatch> patch =
+                hole.growsFile() ? Optional.empty() : HoleEntries.fillers(hole, epochs, hole.fromLsn() >= countedFrom);
+        boolean filled = patch.isPresent() && damage.fill(patch.get());
+        if (filled && patch.get().addsBatches()) {
+            hole.segment().onIndexCorrupt();
+        }
+        return filled;
+    }
+
+    /** Returns whether a replay would shrink the gap, because it has patches, or because its files are intact again. */
+    public boolean needsReplay() {
+        List<Segment> replayed = afterGap();
+        return !deferred.isEmpty()
+                || (mayReplay
+                        && !replayed.isEmpty()
+                        && replayed.get(0).firstLsn() <= gap.orElseThrow().fromLsn()
+                        && replayed.get(replayed.size() - 1).endLsn()
+                                >= gap.orElseThrow().toLsn()
+                        && holes().stream().noneMatch(Hole::growsFile)
+                        && damage.areIntact(replayed));
+    }
+
+    /** Writes the patches of the gap into a closed log. After the first step, every recovery finds the remaining holes by itself. */
+    public void prepareReplay() throws IOException {
+        LogFiles files = context.files();
+        files.removeCheckpointsAbove(gap.orElseThrow().fromLsn());
+        int firstOutdated = deferred.stream()
+                .filter(patch -> patch.addsBatches() || patch.hole().growsFile())
+                .mapToInt(patch -> patch.hole().segment().ordinal())
+                .min()
+                .orElse(Integer.MAX_VALUE);
+        // Later indexes link to the segments that have a partition's earlier batches.
+        for (int i = segments.size() - 1; i >= 0 && segments.get(i).ordinal() >= firstOutdated; i--) {
+            Files.deleteIfExists(LogFiles.index(segments.get(i).file().path()));
+            DurableFiles.force(files.directory());
+        }
+        for (HolePatch patch : deferred) {
+            patch.write(logTag);
+        }
+        GapMarker.remove(files.directory());
+    }
+}
