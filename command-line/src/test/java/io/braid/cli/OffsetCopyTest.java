@@ -70,6 +70,9 @@ class OffsetCopyTest {
             delimiter = '|',
             value = {
                 "b,0 | line 2: a row must",
+                "b,0,1 234 | line 2: a row must",
+                "b;0;1,234 | line 2: a row must",
+                "b,0,1,234 | line 2: some rows have three columns",
                 "b,0,-1 | offset must",
                 "b,0,1.2E+11 | offset must",
                 "a,0,2 | offsets 1 and 2",

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -63,6 +64,16 @@ class HttpDescriptionTest {
             assertThat(description.at(reference.asText().substring(1)).isMissingNode())
                     .as(reference.asText())
                     .isFalse();
+        }
+    }
+
+    @Test
+    void failedWritesDescribeTheirRecordsAndTags() throws IOException {
+        JsonNode paths = new ObjectMapper().readTree(OpenApiFile.read()).get("paths");
+
+        assertThat(paths.get("/v1/topics/{topic}/records").at("/post/responses/default").findValues("records")).hasSize(1);
+        for (String write : List.of("records", "keys", "keys/{key}")) {
+            assertThat(paths.get("/v1/topics/{topic}/" + write).at("/post/responses/412/headers").has("ETag")).as(write).isTrue();
         }
     }
 

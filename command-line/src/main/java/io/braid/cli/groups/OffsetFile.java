@@ -20,16 +20,15 @@ import org.apache.kafka.common.TopicPartition;
 /** The offsets of one group in a file: rows of {@code [GROUP,]TOPIC,PARTITION,OFFSET}, or the JSON that {@code groups describe} and {@code groups reset} print. Immutable once read. */
 final class OffsetFile {
 
-    /** Only a group id can contain a separator or a quote. */
-    private static final Pattern ROW =
-            Pattern.compile("(?:(?:\"(?<quoted>(?:[^\"]|\"\")*+)\"|(?<group>[^,;\t\"]++))[,;\t] *+)?"
-                    + String.join("(?: *+[,;\t] *+| ++)", cell("topic"), cell("partition"), cell("offset"))
-                    + "[,; ]*+");
+    /** Only a group id can contain a separator or a quote. A row has one kind of separator, so {@code 1 234} is never two cells. */
+    private static final List<Pattern> ROWS = List.of(row(","), row(";"), row("\t"), row(" "));
 
     private final Path file;
     private final String group;
     private final Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
     private int line;
+ private boolean hasRowWithoutGroup;
+ private boolean hasRowOfOtherGroup;
 
     private OffsetFile(Path file, String group) {
         this.file = file;
@@ -63,6 +62,12 @@ final class OffsetFile {
         Chunks.forEach(offsets, some);
     }
 
+    private static Pattern row(String separator) {
+        boolean spaces = separator.equals(" ");
+        String group = "(?:(?:\"(?<quoted>(?:[^\"]|\"\")*+)\"|(?<group>[^,;\t\"]++))" + (spaces ? "," : separator) + " *+)?";
+        return Pattern.compile(group + String.join(spaces ? " ++" : " *+" + separator + " *+", cell("topic"), cell("partition"), cell("offset")) + "[,; ]*+");
+    }
+
     private static String cell(String name) {
         return "\"?(?<" + name + ">[^\\s,;\"]++)\"?";
     }
@@ -72,16 +77,19 @@ final class OffsetFile {
         if (text.matches("#.*|sep=.|[,;]*")) {
             return;
         }
-        Matcher row = ROW.matcher(text);
-        if (!row.matches()) {
-            throw invalid("a row must be TOPIC,PARTITION,OFFSET or GROUP,TOPIC,PARTITION,OFFSET");
-        }
+        Matcher row = ROWS.stream().map(pattern -> pattern.matcher(text)).filter(Matcher::matches).findFirst()
+                .orElseThrow(() -> invalid("a row must be TOPIC,PARTITION,OFFSET or GROUP,TOPIC,PARTITION,OFFSET, without separators inside numbers"));
         boolean header = row.group("topic").equalsIgnoreCase("topic")
                 && row.group("partition").equalsIgnoreCase("partition");
         if (!header) {
             String owner = row.group("quoted") != null
                     ? row.group("quoted").replace("\"\"", "\"")
                     : row.group("group") != null ? row.group("group").strip() : group;
+            hasRowWithoutGroup |= row.group("quoted") == null && row.group("group") == null;
+            hasRowOfOtherGroup |= !owner.equals(group);
+            if (hasRowWithoutGroup && hasRowOfOtherGroup) { // orders,0,1,234 would be skipped as a row of the group orders
+                throw invalid("some rows have three columns and others four; remove separators inside numbers, or name the group in every row");
+            }
             add(owner, row.group("topic"), row.group("partition"), row.group("offset"));
         }
     }

@@ -122,7 +122,7 @@ final class JsonLine {
 
     /** Reads a header name that is followed by its value, or by a list of values. */
     private void addPair(List<RecordHeader> headers) throws IOException {
-        String name = new String(in.getText().getBytes(charset), StandardCharsets.UTF_8);
+        String name = new String(headerName(in.getText()).getBytes(charset), StandardCharsets.UTF_8);
         require(in.nextToken() != JsonToken.END_ARRAY, INVALID_HEADERS);
         if (!in.hasToken(JsonToken.START_ARRAY)) {
             headers.add(new RecordHeader(name, bytes("value")));
@@ -140,13 +140,18 @@ final class JsonLine {
         Set<String> seen = new HashSet<>();
         for (String field = nextField(seen); field != null; field = nextField(seen)) {
             switch (field) {
-                case "name" -> name = text(field);
+                case "name" -> name = headerName(text(field));
                 case "value", "valueBase64" -> value = bytes(field);
                 default -> throw unknown(field, "name, value and valueBase64 in a header");
             }
         }
         require(name != null, INVALID_HEADERS);
         return new RecordHeader(name, value);
+    }
+
+    private static String headerName(String name) {
+        require(StandardCharsets.UTF_8.newEncoder().canEncode(name), "has a header name with an unpaired surrogate; remove it, or complete the pair");
+        return name;
     }
 
     /** Moves to the value of the next field and returns its name, or null at the end of the object. */

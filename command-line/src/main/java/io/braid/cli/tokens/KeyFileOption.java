@@ -1,5 +1,7 @@
 package io.braid.cli.tokens;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.braid.broker.token.IssuerKey;
 import io.braid.cli.console.CliException;
 import io.braid.cli.secure.SecretFile;
@@ -22,7 +24,7 @@ final class KeyFileOption {
     private Path file;
 
     Map<String, IssuerKey> keys() throws IOException {
-        return IssuerKey.parse(Files.readString(file), problem -> {
+        return IssuerKey.parse(new String(Files.readAllBytes(file), UTF_8), problem -> {
             throw CliException.usage(file + ", " + problem);
         });
     }
@@ -36,17 +38,17 @@ final class KeyFileOption {
         if (keys().containsKey(key.id())) {
             throw CliException.failed(file + " already has the key " + key.id() + "; choose another id");
         }
-        String text = Files.readString(file);
+        String text = Files.readString(file, ISO_8859_1);
         Files.writeString(file, text.isEmpty() || text.endsWith("\n") ? line : "\n" + line, StandardOpenOption.APPEND);
     }
 
-    /** Removes a key even if other lines are invalid. */
+    /** Removes a key even if other lines are invalid, and keeps their bytes in any encoding. */
     void remove(String id) throws IOException {
-        List<String> lines = new ArrayList<>(Files.readAllLines(file));
-        if (!lines.removeIf(line -> IssuerKey.parse(line, problem -> {}).containsKey(id))) {
+        List<String> lines = new ArrayList<>(Files.readAllLines(file, ISO_8859_1));
+        if (!lines.removeIf(line -> IssuerKey.parse(new String(line.getBytes(ISO_8859_1), UTF_8), problem -> {}).containsKey(id))) {
             throw missing(id);
         }
-        Files.write(file, lines);
+        Files.write(file, lines, ISO_8859_1);
     }
 
     CliException missing(String id) {

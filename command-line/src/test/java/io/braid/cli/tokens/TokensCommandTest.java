@@ -1,5 +1,7 @@
 package io.braid.cli.tokens;
 
+import java.nio.file.Files;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.token.IssuerKeyFile;
@@ -47,7 +49,19 @@ class TokensCommandTest {
     }
 
     @Test
-    void mistakesAreExplained() {
+    void onlyTheCommentsOfAKeyFileMayHaveAnotherEncoding() throws IOException {
+        Path file = Files.writeString(directory.resolve("keys"), "# Schlüssel\n", ISO_8859_1);
+
+        assertThat(run("add-key chat").code()).isZero();
+        assertThat(run("create chat --topic a").code()).isZero();
+        assertThat(run("remove-key chat").code()).isZero();
+        assertThat(Files.readString(file, ISO_8859_1)).isEqualTo("# Schlüssel\n");
+
+        Files.writeString(file, "chat " + "s".repeat(32) + " jörg", ISO_8859_1);
+        assertThat(run("create chat --topic a").err()).contains("line 1", "UTF-8");
+    }
+
+    @Test void mistakesAreExplained() {
         run("add-key chat");
         assertThat(run("add-key chat").err()).contains("already has the key chat");
         assertThat(run("remove-key other").err()).contains("has no key other");

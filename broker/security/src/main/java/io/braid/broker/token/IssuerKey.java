@@ -26,6 +26,9 @@ public record IssuerKey(String id, String secret, String user) {
     private static final Pattern SECRET = Pattern.compile("[!-~]{32,}");
 
     public IssuerKey {
+        if ((id + secret + user).chars().anyMatch(c -> c == '\uFFFD' || c == 0)) {
+            throw new IllegalArgumentException("the key is not valid UTF-8; save the file as UTF-8");
+        }
         if (!ID.matcher(id).matches()) {
             throw new IllegalArgumentException(
                     "a key id must have 1 to 64 letters, digits, dots, hyphens and underscores");

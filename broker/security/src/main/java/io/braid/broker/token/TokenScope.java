@@ -57,8 +57,11 @@ public record TokenScope(
         }
         topics.forEach(topic -> checkName("topics", topic));
         prefix.ifPresent(start -> checkName("prefix", start));
-        return new TokenScope(
-                Set.copyOf(operations), topics, prefix, strings(claims, "keys"), strings(claims, "groups"));
+        List<String> keys = strings(claims, "keys");
+        if (!keys.stream().allMatch(StandardCharsets.UTF_8.newEncoder()::canEncode)) {
+            throw new InvalidTokenException("the token's claim keys has an unpaired surrogate; remove it, or complete the pair");
+        }
+        return new TokenScope(Set.copyOf(operations), topics, prefix, keys, strings(claims, "groups"));
     }
 
     private static void checkName(String claim, String name) {

@@ -62,6 +62,10 @@ public record Call(
         return new Call(request, path, query, client, memory, body, longPoll);
     }
 
+    Call withFlag(String parameter) {
+        return new Call(request, path, query.withFlag(parameter), client, memory, content, longPoll);
+    }
+
     public Caller caller() {
         return client.caller();
     }

@@ -1,5 +1,8 @@
 package io.braid.broker.http.api;
 
+import java.io.InputStreamReader;
+import java.io.PushbackReader;
+import java.io.Reader;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -75,7 +78,7 @@ public final class JsonInput {
     }
 
     private static <T> T parse(JsonFactory factory, InputStream body, ObjectReader<T> reader) {
-        try (JsonParser parser = factory.createParser(body)) {
+        try (JsonParser parser = new WellFormedStrings(factory.createParser(decoded(body)))) {
             try {
                 return read(parser, reader);
             } catch (JacksonException e) {
@@ -84,8 +87,16 @@ public final class JsonInput {
         } catch (NumberFormatException e) {
             throw HttpError.invalid("the body has a number whose exponent is out of range");
         } catch (IOException e) {
-            throw HttpError.invalid("the body is not valid UTF-8");
+            throw JsonErrors.notUtf8();
         }
+    }
+
+    /** Decodes strictly, because Jackson would replace invalid bytes. A byte order mark becomes a space, which keeps the offsets. */
+    private static Reader decoded(InputStream body) throws IOException {
+        PushbackReader text = new PushbackReader(new InputStreamReader(body, StandardCharsets.UTF_8.newDecoder()));
+        int first = text.read();
+        text.unread(first < 0 || first == '\uFEFF' ? ' ' : first);
+        return text;
     }
 
     private static <T> T read(JsonParser parser, ObjectReader<T> reader) throws IOException {

@@ -39,6 +39,12 @@ public final class Query {
         return new Query(values);
     }
 
+    Query withFlag(String name) {
+        Map<String, String> all = new LinkedHashMap<>(values);
+        all.put(name, "true");
+        return new Query(all);
+    }
+
     Set<String> names() {
         return values.keySet();
     }

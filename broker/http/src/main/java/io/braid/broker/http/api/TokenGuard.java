@@ -23,11 +23,11 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
     private static final String TOPIC = "/v1/topics/{topic}";
     private static final String QUEUE = "/v1/queues/{group}";
     private static final String STREAM = "/v1/stream/{path*}";
+ private static final String EXACT_KEY = "exactKey";
 
     /** The parameters that cannot change which stored key the request's key selects. */
     private static final Set<String> SAFE_WITH_KEYS = Set.of(
-            "key",
-            "partition",
+            "key", EXACT_KEY, "where", "partition",
             "from",
             "direction",
             "value",
@@ -53,7 +53,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         switch (route.template()) {
             case STREAM -> require(scope, operation(route), topic, Optional.empty());
             case TOPIC + "/records" ->
-                require(scope, operation(route), topic, posts ? Optional.empty() : exactKey(call));
+                require(scope, operation(route), topic, posts ? Optional.empty() : filterKey(call));
             case TOPIC + "/keys", TOPIC + "/keys/{key}", TOPIC + "/records/{partition}/{offset}" ->
                 require(scope, operation(route), topic, call.key());
             case TOPIC + "/history", TOPIC + "/latest" -> require(scope, Operation.READ, topic, Optional.empty());
@@ -72,7 +72,8 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         Operation operation = Dispatcher.KEY_READS.contains(route.template()) ? Operation.READ : operation(route);
         if (operation == Operation.READ || operation == Operation.DELETE) {
             reject(operation == Operation.READ ? holder.checkRead() : holder.tryChangeTopic());
-            return route.handler().handle(call);
+            // A key that ends with an asterisk must not select a prefix.
+            return route.handler().handle(scope.keys().isEmpty() ? call : call.withFlag(EXACT_KEY));
         }
         Call write = call.withContent(() -> call.content().get().thenApply(body -> {
             reject(holder.tryWrite(body.available()));
@@ -120,12 +121,8 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         };
     }
 
-    /** A filter that ends with an asterisk selects a prefix. */
-    private static Optional<byte[]> exactKey(Call call) {
-        return call.query()
-                .text("key")
-                .filter(key -> !key.endsWith("*"))
-                .map(key -> key.getBytes(StandardCharsets.UTF_8));
+    private static Optional<byte[]> filterKey(Call call) {
+        return call.query().text("key").map(key -> key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** @param key the only key that the request can reach, or empty if it can reach all */

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Decodes query strings and path segments. Netty would silently replace invalid UTF-8, so this class has Netty decode
- * to Latin-1, one character per byte, and then decodes those bytes strictly. Stateless.
+ * to Latin-1, one character per byte, and then decodes those bytes strictly. Unescaped bytes already arrive in that form. Stateless.
  */
 public final class UrlDecoding {
     private UrlDecoding() {}
@@ -39,9 +39,13 @@ public final class UrlDecoding {
     }
 
     private static String component(String encoded) {
-        return encoded.indexOf('%') < 0
-                ? encoded.replace('+', ' ')
-                : utf8(latin1(new String(encoded.getBytes(UTF_8), ISO_8859_1)));
+        String bytes = latin1(encoded);
+        for (int i = 0; i < bytes.length(); i++) {
+            if (bytes.charAt(i) > Byte.MAX_VALUE) {
+                return utf8(bytes);
+            }
+        }
+        return bytes;
     }
 
     private static String latin1(String encoded) {
@@ -56,7 +60,7 @@ public final class UrlDecoding {
         try {
             return UTF_8.newDecoder().decode(ISO_8859_1.encode(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw HttpError.invalid("the URL has percent-encoded bytes that are not valid UTF-8: "
+            throw HttpError.invalid("the URL has bytes that are not valid UTF-8: "
                     + URLEncoder.encode(bytes, ISO_8859_1));
         }
     }

@@ -44,7 +44,7 @@ final class JsonMessages {
                 }
             }
         } catch (IOException e) {
-            throw HttpError.invalid("the body is not valid UTF-8");
+            throw JsonErrors.notUtf8();
         }
     }
 

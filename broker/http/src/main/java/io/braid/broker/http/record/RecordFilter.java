@@ -21,10 +21,13 @@ record RecordFilter(
         Optional<FieldFilter> where) {
     static final String WHERE = "where";
 
-    /** Reads the query parameters {@code key}, {@code value}, {@code header} and {@code where}. */
+ /** The flag that makes a trailing asterisk part of the key. */
+ static final String EXACT_KEY = "exactKey";
+
+    /** Reads the query parameters {@code key}, {@code exactKey}, {@code value}, {@code header} and {@code where}. */
     static RecordFilter of(Query query) {
         Optional<String> key = query.text("key");
-        boolean begins = key.filter(text -> text.endsWith("*")).isPresent();
+        boolean begins = !query.flag(EXACT_KEY) && key.filter(text -> text.endsWith("*")).isPresent();
         Optional<String> header = query.text("header").filter(text -> !text.isEmpty());
         int colon = header.map(text -> text.indexOf(':')).orElse(-1);
         if (colon == 0) {
@@ -83,10 +86,10 @@ record RecordFilter(
                                 .key(record.key())
                                 .filter(this::matchesKey)
                                 .isPresent()
-                        || matchesKey(text(decoder.key(record))))
+                        || matchesKey(text(json(decoder.key(record)))))
                 && (value.isEmpty()
                         || matchesPayload(record, decoder.display())
-                        || matchesValue(text(decoder.value(record))));
+                        || matchesValue(json(decoder.value(record))));
     }
 
     private static FieldFilter.Input input(int partition, Record record, RecordDecoder decoder) {
@@ -104,12 +107,17 @@ record RecordFilter(
                 () -> List.of(record.headers()));
     }
 
-    /** Returns the decoded JSON, without quotes if it is a string, or null. */
-    private static ByteBuffer text(Optional<Decoded> decoded) {
-        return decoded.flatMap(Decoded::json)
-                .map(json ->
-                        ByteBuffer.wrap(bytes(json.startsWith("\"") ? json.substring(1, json.length() - 1) : json)))
-                .orElse(null);
+    private static ByteBuffer json(Optional<Decoded> decoded) {
+        return decoded.flatMap(Decoded::json).map(json -> ByteBuffer.wrap(bytes(json))).orElse(null);
+    }
+
+    /** Returns the content of a JSON string, and any other JSON or null unchanged. */
+    private static ByteBuffer text(ByteBuffer json) {
+        if (json == null || json.get(0) != '"') {
+            return json;
+        }
+        ByteBuffer quoted = JsonText.unescape(json);
+        return quoted.slice(1, quoted.limit() - 2);
     }
 
     private boolean matchesKey(ByteBuffer bytes) {
@@ -120,7 +128,17 @@ record RecordFilter(
     }
 
     private boolean matchesValue(ByteBuffer bytes) {
-        return bytes != null && value.get().occursIn(bytes);
+        return bytes != null && occurs(value.get(), bytes);
+    }
+
+    /** Many producers escape all characters beyond ASCII in JSON. */
+    @SuppressWarnings("ReferenceEquality") // the same buffer has no escapes
+    private static boolean occurs(ByteSearch wanted, ByteBuffer bytes) {
+        if (wanted.occursIn(bytes)) {
+            return true;
+        }
+        ByteBuffer unescaped = JsonText.unescape(bytes);
+        return unescaped != bytes && wanted.occursIn(unescaped);
     }
 
     /** Ignores the schema in an envelope, which would match in every record. */
@@ -134,7 +152,7 @@ record RecordFilter(
             if (header.key().equals(headerName.get())
                     && (headerValue.isEmpty()
                             || (header.value() != null
-                                    && headerValue.get().occursIn(ByteBuffer.wrap(header.value()))))) {
+                                    && occurs(headerValue.get(), ByteBuffer.wrap(header.value()))))) {
                 return true;
             }
         }

@@ -1,5 +1,8 @@
 package io.braid.broker.http.record;
 
+import java.util.Arrays;
+import java.io.UncheckedIOException;
+import java.io.ByteArrayInputStream;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -25,18 +28,18 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
-/** Parses the records of a request body. It copies keys and values token by token and builds no tree, so their structure costs no memory. Used by one thread. */
+/** Parses the records of a request body. It copies keys and values from the body and builds no tree, so their structure costs no memory. Used by one thread. */
 public final class RecordParser {
     public static final int MAX_RECORDS = 10_000;
 
     /** The limit for headers across all records of a request. */
     public static final int MAX_HEADERS = 100_000;
 
-    private static final JsonFactory GENERATORS = new JsonFactory();
-    private static final String BINARY = "base64";
+    private static final byte[] BINARY_START = "{\"base64\":\"".getBytes(StandardCharsets.US_ASCII);
     private static final int MAX_TIME_CHARS = 64;
 
     private final JsonParser parser;
+ private final JsonText sent;
     private final long nowMs;
     private final Encoder encoder;
     private int headerCount;
@@ -47,7 +50,12 @@ public final class RecordParser {
         byte[] encode(RecordPart part, byte[] json, List<Header> headers, String path);
     }
 
-    private RecordParser(JsonParser parser, long nowMs, Encoder encoder) {
+    private interface Step<T> {
+        T read(RecordParser reader) throws IOException;
+    }
+
+    private RecordParser(JsonParser parser, JsonText sent, long nowMs, Encoder encoder) {
+        this.sent = sent;
         this.parser = parser;
         this.nowMs = nowMs;
         this.encoder = encoder;
@@ -55,23 +63,26 @@ public final class RecordParser {
 
     /** Parses a single record or an object with a {@code records} array. Otherwise throws an {@link HttpError}. */
     static List<NewRecord> parse(InputStream body, long nowMs, Encoder encoder) {
-        return JsonInput.stream(body, parser -> new RecordParser(parser, nowMs, encoder).body());
+        return read(body, nowMs, encoder, RecordParser::body);
     }
 
     /** Parses a body whose only field is {@code key}. */
     static byte[] parseKey(InputStream body, Encoder encoder) {
-        return JsonInput.stream(body, parser -> {
-            RecordParser reader = new RecordParser(parser, 0, encoder);
-            return reader.onlyField("key", ignored -> reader.key("key"));
-        });
+        return read(body, 0, encoder, reader -> reader.onlyField("key", ignored -> reader.key("key")));
     }
 
     /** Parses a body whose only field is the array {@code keys}. */
     static List<byte[]> parseKeys(InputStream body, int max, Encoder encoder) {
-        return JsonInput.stream(body, parser -> {
-            RecordParser reader = new RecordParser(parser, 0, encoder);
-            return reader.onlyField("keys", ignored -> reader.keys(max));
-        });
+        return read(body, 0, encoder, reader -> reader.onlyField("keys", ignored -> reader.keys(max)));
+    }
+
+    private static <T> T read(InputStream body, long nowMs, Encoder encoder, Step<T> step) {
+        try {
+            byte[] bytes = body.readAllBytes();
+            return JsonInput.stream(new ByteArrayInputStream(bytes), parser -> step.read(new RecordParser(parser, new JsonText(bytes), nowMs, encoder)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // the body is in memory
+        }
     }
 
     private <T> T onlyField(String name, JsonInput.ObjectReader<T> reader) throws IOException {
@@ -255,47 +266,39 @@ public final class RecordParser {
 
     /**
      * Converts the current value: null stays null, a string becomes UTF-8, {@code {"base64": "..."}} is decoded, and
-     * any other value becomes compact JSON.
+     * any other value keeps its text, without whitespace between tokens.
      */
     private byte[] bytes(String fieldPath) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return null;
         }
-        ByteArrayBuilder bytes = new ByteArrayBuilder(64);
-        if (parser.hasToken(JsonToken.VALUE_STRING)) {
-            return string(bytes);
+        if (!parser.currentToken().isStructStart()) {
+            return text();
         }
-        try (JsonGenerator out = GENERATORS.createGenerator(bytes)) {
-            if (parser.isExpectedStartObjectToken()) {
-                out.writeStartObject();
-                if (BINARY.equals(parser.nextFieldName())) {
-                    out.writeFieldName(BINARY);
-                    if (parser.nextToken() == JsonToken.VALUE_STRING) {
-                        String text = parser.getText();
-                        if (parser.nextToken() == JsonToken.END_OBJECT) {
-                            out.writeNull(); // completes the output, which is not used
-                            sawBinary = true;
-                            return decode(text, fieldPath);
-                        }
-                        out.writeString(text);
-                    }
-                }
-            }
-            out.copyCurrentEventExact(parser);
-            while (!out.getOutputContext().inRoot()) {
-                parser.nextToken();
-                out.copyCurrentEventExact(parser);
-            }
+        long start = parser.currentTokenLocation().getCharOffset();
+        byte[] json = sent.compact(start, parser.skipChildren().currentLocation().getCharOffset());
+        if (Arrays.mismatch(json, BINARY_START) != BINARY_START.length) {
+            return json;
         }
-        return bytes.toByteArray();
+        try (JsonParser object = ValueFormat.PARSERS.createParser(json)) {
+            object.nextToken();
+            object.nextValue();
+            String base64 = object.getText();
+            if (object.nextToken() != JsonToken.END_OBJECT) {
+                return json;
+            }
+            sawBinary = true;
+            return decode(base64, fieldPath);
+        }
     }
 
     /** Encodes a long string in chunks, which avoids two temporary copies. */
-    private byte[] string(ByteArrayBuilder bytes) throws IOException {
+    private byte[] text() throws IOException {
         if (parser.getTextLength() < 1 << 16) {
             return parser.getText().getBytes(StandardCharsets.UTF_8);
         }
-        try (Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
+        ByteArrayBuilder bytes = new ByteArrayBuilder();
+ try (Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
             parser.getText(out);
         }
         return bytes.toByteArray();

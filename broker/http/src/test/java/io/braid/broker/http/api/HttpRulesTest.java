@@ -81,14 +81,15 @@ class HttpRulesTest {
         "a=,               ''",
         "%61=%F0%9F%8C%BB, 🌻",
         "a=%EF%BF%BD,      \uFFFD",
-        "a=é%C3%A9,        éé",
+        "a=Ã©%C3%A9,       éé", // one character per unescaped byte
+        "a=Ã©+1,           é 1",
     })
     void queryValueIsDecoded(String query, String value) {
         assertThat(Query.parse(query, Set.of("a", "b")).text("a")).hasValue(value);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a=%", "a=%1", "a=%1&b", "a=%zz", "a=%ff", "a=%C3", "%ff=1", "=", "=a", "b&=a=1", "?a=1"})
+    @ValueSource(strings = {"a=%", "a=%1", "a=%1&b", "a=%zz", "a=%ff", "a=%C3", "a=é", "%ff=1", "=", "=a", "b&=a=1", "?a=1"})
     void malformedQueryIsRejected(String query) {
         assertThatThrownBy(() -> Query.parse(query, Set.of("a", "b")))
                 .isInstanceOfSatisfying(

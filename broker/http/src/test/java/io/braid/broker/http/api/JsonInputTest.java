@@ -1,5 +1,9 @@
 package io.braid.broker.http.api;
 
+import java.util.function.Consumer;
+import java.util.List;
+import java.io.InputStream;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
@@ -31,6 +35,7 @@ class JsonInputTest {
                     {"a": /* b */ 1}                | a      | JSON does not allow comments
                     {"a": 01}                       | a      | the number is malformed
                     {"a": "C:\\data"}               | a      | a string has an invalid escape sequence; write a backslash as \\\\
+                    {"a": ["\\ud83d"]}              | a[0]   | a string has an unpaired surrogate, such as half an emoji; remove it, or complete the pair
                     {"a": 1, "a": 2}                | a      | the field is specified more than once
                     """)
     void syntaxErrorNamesTheFieldAndTheCause(String body, String field, String cause) {
@@ -48,6 +53,16 @@ class JsonInputTest {
                 .hasMessage("the body exceeds a limit at field a: a number may have 1000 digits");
         assertThatThrownBy(() -> parse("{\"a\":\"" + "b".repeat(40_000) + "\"}"))
                 .hasMessage("the body exceeds a limit at field a: a string may have 32767 characters");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, ö, not valid UTF-8", "UTF-16, a, not valid UTF-8", "UTF-8, \\udc00, unpaired surrogate"})
+    void everyKindOfBodyRejectsTextThatWouldChange(String charset, String text, String cause) throws IOException {
+        List<Consumer<InputStream>> kinds = List.of(JsonInput::tree, JsonInput::schemaTree, body -> JsonInput.stream(body, parser -> parser.nextFieldName() + parser.nextTextValue()));
+        for (String json : List.of("{\"a\": \"%s\"}", "{\"%s\": \"a\"}")) {
+            byte[] body = json.replace("%s", text).getBytes(charset);
+            kinds.forEach(kind -> assertThatThrownBy(() -> kind.accept(new ByteArrayInputStream(body))).hasMessageContaining(cause));
+        }
     }
 
     private static void parse(String body) {

@@ -263,6 +263,12 @@ class RecordRulesTest {
                     17                              | 17
                     true                            | true
                     { }                             | {}
+                    0.00000001                      | 0.00000001
+                    [-0.0, 0.00000000, 1e99999999999] | [-0.0,0.00000000,1e99999999999]
+                    {"𠮷 田": "\\u00fc\\/ \\ud83d"}  | {"𠮷 田":"\\u00fc\\/ \\ud83d"}
+                    ["\\\\", " \\" ", 1]            | ["\\\\"," \\" ",1]
+                    "\\ud83c\\udf3b"                | 🌻
+                    { "base64" : "YWI\\u003d" }     | ab
                     [1, [2, {"a": null}], "b"]      | [1,[2,{"a":null}],"b"]
                     {"base64": "YWI="}              | ab
                     {"base64": "YWI=", "more": [1]} | {"base64":"YWI=","more":[1]}
@@ -277,7 +283,33 @@ class RecordRulesTest {
     }
 
     @Test
-    void longStringKeepsItsSurrogatePairs() {
+    void valuesKeepTheirBytesAtEveryPositionOfALongBody() {
+        Random random = new Random(1);
+        List<String> values = new ArrayList<>();
+        for (int i = 0; i < RecordParser.MAX_RECORDS; i++) {
+            values.add("{\"" + "aü€🌻".repeat(random.nextInt(9)) + "\":[" + random.nextInt(1 << (i % 30)) + "]}");
+        }
+
+        List<NewRecord> records = parse("\uFEFF{\"records\": [{\"value\":" + String.join("}, {\"value\": ", values) + "}]}");
+
+        assertThat(records).map(one -> StandardCharsets.UTF_8.decode(one.record().value()).toString()).isEqualTo(values);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {"n": "m\\u00FCller \\ud83c\\udf3b"} | {"n": "müller 🌻"}
+                    ["a\\/b \\"c\\" \\\\u00fc"]          | ["a/b "c" \\u00fc"]
+                    "\\u00f \\x \\u00                    | "\\u00f \\x \\u00
+                    C:\\temp\\u00fc                      | C:\\temp\\u00fc
+                    """)
+    void escapesAreResolvedOnlyInJson(String stored, String searched) {
+        assertThat(JsonText.unescape(StandardCharsets.UTF_8.encode(stored))).isEqualTo(StandardCharsets.UTF_8.encode(searched));
+    }
+
+    @Test void longStringKeepsItsSurrogatePairs() {
         String text = "a" + "🌻".repeat(100_000);
         SimpleRecord record = parse("{\"value\": \"" + text + "\"}").get(0).record();
         assertThat(StandardCharsets.UTF_8.decode(record.value()).toString()).isEqualTo(text);
@@ -293,7 +325,7 @@ class RecordRulesTest {
                 "{'value': {'base64'",
                 "{'value': 1} 2",
                 "{'value': 1, 'value': 2}",
-                "{'value': 1e99999999999}",
+                "{'value': '\\ud83d'}", "{'value': 1, 'key': 'a\\udc00b'}", "{'value': 1, 'headers': {'\\ud83d': 1}}", "{'value': 1, 'headers': [{'name': '\\ud83da'}]}",
                 "{'value': 1, 'records': []}",
                 "{'records': [{'value': 1}], 'value': 1}",
                 "{'records': [1]}",

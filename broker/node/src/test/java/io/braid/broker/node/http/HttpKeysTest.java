@@ -249,6 +249,8 @@ class HttpKeysTest {
             ok(http.post(topic + "/keys/ann", "{'value': 'plain'}"));
 
             assertThat(values(topic + "/records?key=ann")).containsExactly("encoded", "plain");
+            ok(http.post(topic + "/keys/%22a%5C%22b%22?keySchema=latest", "{'value': 'quote'}"));
+            assertThat(values(topic + "/records?key=a%22b")).containsExactly("quote");
             JsonNode history = ok(http.get(topic + "/keys/%22ann%22?keySchema=latest"));
             assertThat(values(history.get("records"))).containsExactly("encoded");
             assertThat(history.at("/records/0/decodedKey").toString()).contains("ann");
@@ -381,7 +383,18 @@ class HttpKeysTest {
     }
 
     @Test
-    void anyBytesCanBeAKey() throws Exception {
+    void filtersFindEscapedTextAndKeysThatEndWithAnAsterisk() throws Exception {
+        String records = create("literal", 1, INDEX) + "/records";
+        ok(http.post(records, "{'key': 'a*', 'value': {'name': 'm\\u00fcller'}, 'headers': {'h': ['a\\/b']}}"));
+        ok(http.post(records, "{'key': 'ab', 'value': 'other'}"));
+
+        for (String query : List.of("value=m%C3%BCller", "value=u00fc", "header=h:a/b", "key=a*&exactKey")) {
+            assertThat(values(records + "?as=text&" + query)).as(query).containsExactly("{\"name\":\"m\\u00fcller\"}");
+        }
+        assertThat(values(records + "?key=a%2A")).hasSize(2);
+    }
+
+    @Test void anyBytesCanBeAKey() throws Exception {
         String topic = create("bytes", 4, PLACED);
         List<byte[]> keys = new ArrayList<>();
         for (String text : List.of("", "/", "..", "a+b c*", "🌻", "k".repeat(20_000))) {

@@ -304,7 +304,9 @@ class StreamListenerTest {
                 403 GET topics/chat.1/keys/ab
                 403 GET stream/chat/1?key=a
                 403 GET topics/chat.1/records
-                403 GET topics/chat.1/records?key=a*
+                200 GET topics/chat.1/records?key=a*
+                200 GET topics/chat.1/records?key=a&where=value
+                403 GET topics/chat.1/records?key=ab*
                 403 GET topics/chat.1/records?key=a&keyAs=hex
                 403 GET topics/chat.1/records/0/1
                 403 POST topics/chat.1/keys {"key":"ab","value":1}
@@ -312,10 +314,13 @@ class StreamListenerTest {
                 403 POST topics/chat.1/latest {"keys":["ab"]}
                 403 POST queues/jobs/receive {"topic":"chat.1"}
                 """);
-        assertThat(http.get(RECORDS + "?key=a&access_token=" + token("app", claims))
-                        .text())
-                .contains("first")
-                .doesNotContain("private");
+        String read = RECORDS + "?access_token=" + token("app", claims);
+        for (String query : List.of("&key=a", "&key=a&where=offset%3E%3D0")) {
+            assertThat(http.get(read + query).text()).contains("first").doesNotContain("private");
+        }
+        for (String query : List.of("&key=a*", "&key=a%2A&exactKey=false")) {
+            assertThat(http.get(read + query).json().get("records")).as(query).isEmpty();
+        }
     }
 
     @Test

@@ -46,7 +46,8 @@ final class Evaluation {
         return fields.computeIfAbsent(name, unused -> RecordFields.read(record, name));
     }
 
-    static boolean isTrue(JsonNode node) {
+    static boolean isTrue(JsonNode result) {
+ JsonNode node = RecordFields.typed(result);
         return switch (node.getNodeType()) {
             case STRING -> !node.textValue().isEmpty();
             case ARRAY, OBJECT -> !node.isEmpty();
@@ -55,7 +56,7 @@ final class Evaluation {
     }
 
     static String type(JsonNode node) {
-        return node.getNodeType().name().toLowerCase(Locale.ROOT);
+        return RecordFields.typed(node).getNodeType().name().toLowerCase(Locale.ROOT);
     }
 
     boolean equal(JsonNode left, JsonNode right) {
@@ -70,7 +71,7 @@ final class Evaluation {
             JsonNode other = toNumber(right);
             return one.isNumber() && other.isNumber() && one.decimalValue().compareTo(other.decimalValue()) == 0;
         }
-        return (left.isTextual() && right.isTextual()) ? text(left).equals(text(right)) : left.equals(right);
+        return (left.isTextual() && right.isTextual()) ? text(left).equals(text(right)) : RecordFields.typed(left).equals(RecordFields.typed(right));
     }
 
     private boolean equalMembers(JsonNode left, JsonNode right) {
@@ -98,7 +99,8 @@ final class Evaluation {
     }
 
     /** Accepts strings, because headers, text keys and Protobuf's 64-bit integers are strings in JSON. */
-    JsonNode toNumber(JsonNode node) {
+    JsonNode toNumber(JsonNode given) {
+ JsonNode node = RecordFields.typed(given);
         if (node.isNumber()) {
             charge(node.decimalValue().precision() / 4);
             return node;

@@ -1,5 +1,9 @@
 package io.braid.broker.schema.filter;
 
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import java.math.BigDecimal;
+import java.util.regex.Matcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -25,7 +29,8 @@ final class RecordFields {
     private static final int MAX_BYTES = 4 << 20;
     private static final int MAX_TOKENS = 200_000;
     private static final int MAX_DEPTH = 200;
-    private static final Pattern JSON_START = Pattern.compile("\\s*+(?:[{\\[\"]|null\\z)");
+    private static final Pattern JSON_START = Pattern.compile("\\s*+(?:[{\\[\"]|null\\s*+\\z)");
+    private static final Pattern JSON_SCALAR = Pattern.compile("\\s*+(?:(true|false)|((?!-?0\\d)" + Evaluation.NUMBER + "))\\s*+");
 
     static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -37,14 +42,21 @@ final class RecordFields {
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
-    /** A key or value that is not JSON. It compares as a string, but selecting from it is an error. */
+    /** A key or value without JSON structure. It is a string, even if it is also a JSON number or boolean. Selecting from it is an error. */
     private static final class PlainText extends TextNode {
         private static final long serialVersionUID = 1L;
         private final String part;
+        private final transient JsonNode typed;
 
         PlainText(String part, String text) {
             super(text);
             this.part = part;
+            Matcher scalar = JSON_SCALAR.matcher(text);
+            if (!scalar.matches()) {
+                typed = this;
+            } else {
+                typed = scalar.group(1) != null ? BooleanNode.valueOf(scalar.group(1).equals("true")) : DecimalNode.valueOf(new BigDecimal(scalar.group(2)));
+            }
         }
     }
 
@@ -59,6 +71,11 @@ final class RecordFields {
             case "offset" -> LongNode.valueOf(record.offset());
             default -> LongNode.valueOf(record.timestampMs());
         };
+    }
+
+    /** Returns the number or boolean that an entire key or value represents, and any other node unchanged. */
+    static JsonNode typed(JsonNode node) {
+        return node instanceof PlainText text ? text.typed : node;
     }
 
     static JsonNode requireJson(JsonNode node) {

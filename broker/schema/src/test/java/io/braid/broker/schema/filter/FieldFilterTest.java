@@ -82,8 +82,24 @@ class FieldFilterTest {
                 .withMessageContaining(message);
     }
 
-    @Test
-    void countsRecordsWithoutAResultButNotTombstones() {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '~',
+            textBlock =
+                    """
+            true   ; value && value == true && value != false && value == 'true' && type(value) == 'boolean'
+            false  ; !(value) && value == false && value != null
+            ~ 5.0 ~; type(value) == 'number' && value == 5 && value > 4
+            1700   ; type(value) == 'number' && starts_with(value, '17') && length(value) == 4 && value != '1700.0'
+            007    ; type(value) == 'string' && value == 7
+            truely ; type(value) == 'string' && value != true
+            """)
+    void scalarValueHasItsJsonTypeAndItsText(String value, String expression) {
+        assertThat(new FieldFilter(expression).matches(record(value))).isTrue();
+    }
+
+    @Test void countsRecordsWithoutAResultButNotTombstones() {
         FieldFilter filter = new FieldFilter("value.n > 1");
         for (String value :
                 new String[] {"text", "{\"n\": 2", "\0\0\0\0\1", "{\"n\": []}", "[1e99999999999]", null, "{}"}) {
