@@ -203,6 +203,9 @@ public final class MetadataVersion {
     /** Brokers that support this level repair damaged logs from each other, even before the cluster has reached it. */
     public static final short REPAIR = 17;
 
+    /** From this level on, a conditional append can require any record of its key. */
+    public static final short ANY_KEY_RECORD = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

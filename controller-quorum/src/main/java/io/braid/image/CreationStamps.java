@@ -99,6 +99,14 @@ public final class CreationStamps {
         return topic.partitionCount();
     }
 
+    /** Returns the partition counts that a topic had before its recorded additions. */
+    public static List<Integer> earlierCounts(TopicImage topic) {
+        return additions(topic).stream()
+                .map(CreationStamps::partitionOf)
+                .filter(count -> count > 0)
+                .toList();
+    }
+
     private static List<String> additions(TopicImage topic) {
         String value = topic.configs().get(CONFIG);
         return value == null ? List.of() : List.of(value.split(","));

@@ -1,6 +1,5 @@
 package io.braid.broker;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +9,7 @@ import io.braid.broker.http.api.OpenApiFile;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.http.record.RecordRoutes;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -71,9 +71,16 @@ class HttpDescriptionTest {
     void failedWritesDescribeTheirRecordsAndTags() throws IOException {
         JsonNode paths = new ObjectMapper().readTree(OpenApiFile.read()).get("paths");
 
-        assertThat(paths.get("/v1/topics/{topic}/records").at("/post/responses/default").findValues("records")).hasSize(1);
+        assertThat(paths.get("/v1/topics/{topic}/records")
+                        .at("/post/responses/default")
+                        .findValues("records"))
+                .hasSize(1);
         for (String write : List.of("records", "keys", "keys/{key}")) {
-            assertThat(paths.get("/v1/topics/{topic}/" + write).at("/post/responses/412/headers").has("ETag")).as(write).isTrue();
+            assertThat(paths.get("/v1/topics/{topic}/" + write)
+                            .at("/post/responses/412/headers")
+                            .has("ETag"))
+                    .as(write)
+                    .isTrue();
         }
     }
 

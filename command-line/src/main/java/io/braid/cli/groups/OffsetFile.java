@@ -27,8 +27,8 @@ final class OffsetFile {
     private final String group;
     private final Map<TopicPartition, Long> offsets = new TreeMap<>(Chunks.PARTITION_ORDER);
     private int line;
- private boolean hasRowWithoutGroup;
- private boolean hasRowOfOtherGroup;
+    private boolean hasRowWithoutGroup;
+    private boolean hasRowOfOtherGroup;
 
     private OffsetFile(Path file, String group) {
         this.file = file;
@@ -64,8 +64,12 @@ final class OffsetFile {
 
     private static Pattern row(String separator) {
         boolean spaces = separator.equals(" ");
-        String group = "(?:(?:\"(?<quoted>(?:[^\"]|\"\")*+)\"|(?<group>[^,;\t\"]++))" + (spaces ? "," : separator) + " *+)?";
-        return Pattern.compile(group + String.join(spaces ? " ++" : " *+" + separator + " *+", cell("topic"), cell("partition"), cell("offset")) + "[,; ]*+");
+        String group =
+                "(?:(?:\"(?<quoted>(?:[^\"]|\"\")*+)\"|(?<group>[^,;\t\"]++))" + (spaces ? "," : separator) + " *+)?";
+        return Pattern.compile(group
+                + String.join(
+                        spaces ? " ++" : " *+" + separator + " *+", cell("topic"), cell("partition"), cell("offset"))
+                + "[,; ]*+");
     }
 
     private static String cell(String name) {
@@ -77,8 +81,13 @@ final class OffsetFile {
         if (text.matches("#.*|sep=.|[,;]*")) {
             return;
         }
-        Matcher row = ROWS.stream().map(pattern -> pattern.matcher(text)).filter(Matcher::matches).findFirst()
-                .orElseThrow(() -> invalid("a row must be TOPIC,PARTITION,OFFSET or GROUP,TOPIC,PARTITION,OFFSET, without separators inside numbers"));
+        Matcher row = ROWS.stream()
+                .map(pattern -> pattern.matcher(text))
+                .filter(Matcher::matches)
+                .findFirst()
+                .orElseThrow(
+                        () -> invalid(
+                                "a row must be TOPIC,PARTITION,OFFSET or GROUP,TOPIC,PARTITION,OFFSET, without separators inside numbers"));
         boolean header = row.group("topic").equalsIgnoreCase("topic")
                 && row.group("partition").equalsIgnoreCase("partition");
         if (!header) {
@@ -87,8 +96,10 @@ final class OffsetFile {
                     : row.group("group") != null ? row.group("group").strip() : group;
             hasRowWithoutGroup |= row.group("quoted") == null && row.group("group") == null;
             hasRowOfOtherGroup |= !owner.equals(group);
-            if (hasRowWithoutGroup && hasRowOfOtherGroup) { // orders,0,1,234 would be skipped as a row of the group orders
-                throw invalid("some rows have three columns and others four; remove separators inside numbers, or name the group in every row");
+            if (hasRowWithoutGroup
+                    && hasRowOfOtherGroup) { // orders,0,1,234 would be skipped as a row of the group orders
+                throw invalid(
+                        "some rows have three columns and others four; remove separators inside numbers, or name the group in every row");
             }
             add(owner, row.group("topic"), row.group("partition"), row.group("offset"));
         }

@@ -150,7 +150,9 @@ final class JsonLine {
     }
 
     private static String headerName(String name) {
-        require(StandardCharsets.UTF_8.newEncoder().canEncode(name), "has a header name with an unpaired surrogate; remove it, or complete the pair");
+        require(
+                StandardCharsets.UTF_8.newEncoder().canEncode(name),
+                "has a header name with an unpaired surrogate; remove it, or complete the pair");
         return name;
     }
 

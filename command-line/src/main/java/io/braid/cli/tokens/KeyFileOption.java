@@ -1,7 +1,8 @@
 package io.braid.cli.tokens;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.braid.broker.token.IssuerKey;
 import io.braid.cli.console.CliException;
 import io.braid.cli.secure.SecretFile;
@@ -45,7 +46,8 @@ final class KeyFileOption {
     /** Removes a key even if other lines are invalid, and keeps their bytes in any encoding. */
     void remove(String id) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(file, ISO_8859_1));
-        if (!lines.removeIf(line -> IssuerKey.parse(new String(line.getBytes(ISO_8859_1), UTF_8), problem -> {}).containsKey(id))) {
+        if (!lines.removeIf(line -> IssuerKey.parse(new String(line.getBytes(ISO_8859_1), UTF_8), problem -> {})
+                .containsKey(id))) {
             throw missing(id);
         }
         Files.write(file, lines, ISO_8859_1);

@@ -1,6 +1,5 @@
 package io.braid.cli.tokens;
 
-import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.braid.broker.token.TokenVerifier;
 import io.braid.cli.CommandLineRun;
 import io.braid.cli.console.ExitCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,8 @@ class TokensCommandTest {
         assertThat(run("create chat --topic a").err()).contains("line 1", "UTF-8");
     }
 
-    @Test void mistakesAreExplained() {
+    @Test
+    void mistakesAreExplained() {
         run("add-key chat");
         assertThat(run("add-key chat").err()).contains("already has the key chat");
         assertThat(run("remove-key other").err()).contains("has no key other");

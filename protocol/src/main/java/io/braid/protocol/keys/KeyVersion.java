@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 public record KeyVersion(Uuid topicId, long fingerprint, long offset, long timestampMs) {
     public static final long NO_RECORD = -1;
 
+    private static final long ANY_RECORD = Long.MAX_VALUE;
     private static final String NO_RECORD_TEXT = "none";
     private static final int RADIX = 36;
 
@@ -57,6 +58,16 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset, long times
         return new IllegalArgumentException(
                 "'" + text + "' is not a key version; use the version that a read or append of the key returned",
                 cause);
+    }
+
+    /** Returns a condition that every version with a record meets. Leaders evaluate it from {@code metadata.version} 17. */
+    public KeyVersion withAnyRecord() {
+        return withRecord(ANY_RECORD, -1);
+    }
+
+    /** Returns whether this is a result of {@link #withAnyRecord}. */
+    public boolean isAnyRecord() {
+        return offset == ANY_RECORD;
     }
 
     public KeyVersion withRecord(long newOffset, long newTimestampMs) {

@@ -59,7 +59,8 @@ public record TokenScope(
         prefix.ifPresent(start -> checkName("prefix", start));
         List<String> keys = strings(claims, "keys");
         if (!keys.stream().allMatch(StandardCharsets.UTF_8.newEncoder()::canEncode)) {
-            throw new InvalidTokenException("the token's claim keys has an unpaired surrogate; remove it, or complete the pair");
+            throw new InvalidTokenException(
+                    "the token's claim keys has an unpaired surrogate; remove it, or complete the pair");
         }
         return new TokenScope(Set.copyOf(operations), topics, prefix, keys, strings(claims, "groups"));
     }

@@ -75,6 +75,7 @@ class TokenVerifierTest {
     'keys' | 'topics' | repeated names
     ['k'] | [] | keys must be an array
     ['k'] | null | keys must be an array
+    ['k'] | ['\\ud83d'] | unpaired surrogate
     ['k'] | [1] | keys must be an array
     'topics':['a'] | 'prefix':'' | invalid topic name
     'read' | 'all' | unknown operation all

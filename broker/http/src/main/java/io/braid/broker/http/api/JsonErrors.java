@@ -34,7 +34,9 @@ public final class JsonErrors {
             cause("Illegal unquoted character", "a string has a control character; escape a line break as \\\\n"),
             cause(".*character escape", "a string has an invalid escape sequence; write a backslash as \\\\\\\\"),
             cause(".*(?:numeric value|[Nn]umber)", "the number is malformed"),
-            cause(WellFormedStrings.PROBLEM, "a string has an unpaired surrogate, such as half an emoji; remove it, or complete the pair"),
+            cause(
+                    WellFormedStrings.PROBLEM,
+                    "a string has an unpaired surrogate, such as half an emoji; remove it, or complete the pair"),
             cause("Document nesting depth.*allowed \\((\\d+)", "arrays and objects may be nested $1 levels deep"),
             cause("Token count.*allowed \\((\\d+)", "the body may have $1 tokens (names, values and brackets)"),
             cause("String value length.*allowed \\((\\d+)", "a string may have $1 characters"),

@@ -1,8 +1,5 @@
 package io.braid.broker.http.api;
 
-import java.io.InputStreamReader;
-import java.io.PushbackReader;
-import java.io.Reader;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -17,6 +14,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.braid.broker.schema.SchemaLimits;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackReader;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 
 /** Parses request bodies with bounded memory: records as a stream of tokens, and all other bodies as small trees. Stateless. */

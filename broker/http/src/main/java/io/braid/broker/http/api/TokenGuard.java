@@ -23,11 +23,14 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
     private static final String TOPIC = "/v1/topics/{topic}";
     private static final String QUEUE = "/v1/queues/{group}";
     private static final String STREAM = "/v1/stream/{path*}";
- private static final String EXACT_KEY = "exactKey";
+    private static final String EXACT_KEY = "exactKey";
 
     /** The parameters that cannot change which stored key the request's key selects. */
     private static final Set<String> SAFE_WITH_KEYS = Set.of(
-            "key", EXACT_KEY, "where", "partition",
+            "key",
+            EXACT_KEY,
+            "where",
+            "partition",
             "from",
             "direction",
             "value",

@@ -60,8 +60,8 @@ public final class UrlDecoding {
         try {
             return UTF_8.newDecoder().decode(ISO_8859_1.encode(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw HttpError.invalid("the URL has bytes that are not valid UTF-8: "
-                    + URLEncoder.encode(bytes, ISO_8859_1));
+            throw HttpError.invalid(
+                    "the URL has bytes that are not valid UTF-8: " + URLEncoder.encode(bytes, ISO_8859_1));
         }
     }
 }

@@ -11,6 +11,7 @@ import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.text.KeyText;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Applies HTTP preconditions to an append to one key. The leader checks a single version, so unless the headers name
  * one, this class reads the key, evaluates the headers, and requires the version that it has read. Immutable.
  *
+ * @param checksExistence whether leaders can check that a key has any record
  * @param writing prepares an append that requires the given version, or an unconditional one if it is empty
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -29,6 +31,7 @@ record KeyAppend(
         TopicImage topic,
         byte[] key,
         Preconditions conditions,
+        boolean checksExistence,
         Function<Optional<KeyVersion>, RecordWriting> writing) {
     private static final int MAX_ATTEMPTS = 20;
 
@@ -51,7 +54,8 @@ record KeyAppend(
                             + " to the partitioner of your producers, such as murmur2");
         }
         Optional<KeyVersion> only = onlyVersion();
-        return only.isPresent() ? writing.apply(only).write() : attempt(MAX_ATTEMPTS);
+        RecordWriting direct = writing.apply(only);
+        return direct.unlessStored(only.isPresent() ? direct.write() : attempt(MAX_ATTEMPTS));
     }
 
     /** Returns the only version that satisfies the preconditions, if the headers determine it. */
@@ -62,25 +66,32 @@ record KeyAppend(
                     ? Optional.of(KeyVersion.absent(topic.id(), placement.fingerprint()))
                     : Optional.empty();
         }
-        List<KeyVersion> required = conditions.requiredTags().orElse(List.of()).stream()
-                .map(KeyAppend::parse)
-                .toList();
+        List<KeyVersion> required = requiredVersions();
         return required.size() == 1 && conditions.excludedTags().isEmpty()
                 ? Optional.of(required.get(0))
                 : Optional.empty();
     }
 
-    private static KeyVersion parse(String tag) {
-        try {
-            return KeyVersion.parse(tag);
-        } catch (IllegalArgumentException e) {
-            throw HttpError.invalid("If-Match: " + e.getMessage());
+    /** Skips the tags that are not versions, because they cannot match. Without any version, the header is a mistake. */
+    private List<KeyVersion> requiredVersions() {
+        List<KeyVersion> versions = new ArrayList<>();
+        String problem = null;
+        for (String tag : conditions.requiredTags().orElse(List.of())) {
+            try {
+                versions.add(KeyVersion.parse(tag));
+            } catch (IllegalArgumentException e) {
+                problem = e.getMessage();
+            }
         }
+        if (versions.isEmpty() && problem != null) {
+            throw HttpError.invalid("If-Match: " + problem);
+        }
+        return versions;
     }
 
     private CompletableFuture<Response> attempt(int attemptsLeft) {
         return source.read(KeyQuery.latest(topic.name(), List.of(key)))
-                .thenCompose(result -> writing.apply(Optional.of(satisfying(result.page())))
+                .thenCompose(result -> writing.apply(Optional.of(widened(satisfying(result.page()))))
                         .write()
                         .exceptionallyCompose(failure -> {
                             if (!HttpError.unwrap(failure).status().equals(HttpResponseStatus.PRECONDITION_FAILED)) {
@@ -93,6 +104,14 @@ record KeyAppend(
                         }));
     }
 
+    /** Lets concurrent appends with {@code If-Match: *} pass, which would conflict with each other on an exact version. */
+    private KeyVersion widened(KeyVersion read) {
+        boolean onlyExistence = conditions.hasIfMatch()
+                && conditions.requiredTags().isEmpty()
+                && conditions.excludedTags().isEmpty();
+        return checksExistence && onlyExistence && read.offset() != KeyVersion.NO_RECORD ? read.withAnyRecord() : read;
+    }
+
     /** Returns the key's current version if it satisfies the preconditions. A key without a record has one too. */
     private KeyVersion satisfying(KeyPage latest) {
         KeyVersion version = latest.version()
@@ -100,6 +119,11 @@ record KeyAppend(
                 .orElseThrow(() -> HttpError.of(
                         Errors.OFFSET_NOT_AVAILABLE,
                         "the key has no version while a transaction with it is open; retry later"));
+        if (conditions.requiredTags().filter(List::isEmpty).isPresent()) {
+            throw HttpError.preconditionFailed("If-Match has no strong tag for key " + KeyText.quote(key)
+                            + " and a weak tag never matches; remove the prefix W/, which a compressing proxy adds")
+                    .with("etag", etag(version));
+        }
         boolean exists = !latest.records().isEmpty();
         boolean holds = conditions.requiresAbsence()
                 ? !exists

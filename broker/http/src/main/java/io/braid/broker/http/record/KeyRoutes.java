@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Route;
 import io.braid.broker.writer.SharedWriter;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -101,6 +102,7 @@ record KeyRoutes(
                                     topic,
                                     keyOf(records.get(0)),
                                     call.preconditions(),
+                                    cluster.image().metadataVersion() >= MetadataVersion.ANY_KEY_RECORD,
                                     version -> RecordWriting.ofKey(
                                             RecordWriting.Origin.of(call, writer), topic, records, version))
                             .write(cluster.hasKeyIndex(topic));

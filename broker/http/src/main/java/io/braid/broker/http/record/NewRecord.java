@@ -1,8 +1,11 @@
 package io.braid.broker.http.record;
 
+import io.braid.protocol.keys.KeyPlacement;
 import java.util.OptionalInt;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A record to be produced. Immutable.
@@ -26,5 +29,16 @@ record NewRecord(OptionalInt partition, SimpleRecord record) {
             bytes += OVERHEAD + header.key().length() + (header.value() == null ? 0 : header.value().length);
         }
         return bytes;
+    }
+
+    /** Chooses the named partition, the key's home, or else the partition that Kafka's producer would. */
+    int partitionIn(KeyPlacement placement, int withoutKey) {
+        if (partition.isPresent() || record.key() == null) {
+            return partition.orElse(withoutKey);
+        }
+        byte[] key = Utils.toArray(record.key());
+        return placement.hasHomes()
+                ? placement.home(key)
+                : BuiltInPartitioner.partitionForKey(key, placement.partitionCount());
     }
 }

@@ -21,13 +21,14 @@ record RecordFilter(
         Optional<FieldFilter> where) {
     static final String WHERE = "where";
 
- /** The flag that makes a trailing asterisk part of the key. */
- static final String EXACT_KEY = "exactKey";
+    /** The flag that makes a trailing asterisk part of the key. */
+    static final String EXACT_KEY = "exactKey";
 
     /** Reads the query parameters {@code key}, {@code exactKey}, {@code value}, {@code header} and {@code where}. */
     static RecordFilter of(Query query) {
         Optional<String> key = query.text("key");
-        boolean begins = !query.flag(EXACT_KEY) && key.filter(text -> text.endsWith("*")).isPresent();
+        boolean begins =
+                !query.flag(EXACT_KEY) && key.filter(text -> text.endsWith("*")).isPresent();
         Optional<String> header = query.text("header").filter(text -> !text.isEmpty());
         int colon = header.map(text -> text.indexOf(':')).orElse(-1);
         if (colon == 0) {
@@ -108,7 +109,9 @@ record RecordFilter(
     }
 
     private static ByteBuffer json(Optional<Decoded> decoded) {
-        return decoded.flatMap(Decoded::json).map(json -> ByteBuffer.wrap(bytes(json))).orElse(null);
+        return decoded.flatMap(Decoded::json)
+                .map(json -> ByteBuffer.wrap(bytes(json)))
+                .orElse(null);
     }
 
     /** Returns the content of a JSON string, and any other JSON or null unchanged. */

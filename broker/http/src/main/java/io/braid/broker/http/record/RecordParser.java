@@ -1,10 +1,5 @@
 package io.braid.broker.http.record;
 
-import java.util.Arrays;
-import java.io.UncheckedIOException;
-import java.io.ByteArrayInputStream;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonParser.NumberType;
 import com.fasterxml.jackson.core.JsonToken;
@@ -13,12 +8,15 @@ import io.braid.broker.config.RecordPart;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.api.Query;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +37,7 @@ public final class RecordParser {
     private static final int MAX_TIME_CHARS = 64;
 
     private final JsonParser parser;
- private final JsonText sent;
+    private final JsonText sent;
     private final long nowMs;
     private final Encoder encoder;
     private int headerCount;
@@ -79,7 +77,9 @@ public final class RecordParser {
     private static <T> T read(InputStream body, long nowMs, Encoder encoder, Step<T> step) {
         try {
             byte[] bytes = body.readAllBytes();
-            return JsonInput.stream(new ByteArrayInputStream(bytes), parser -> step.read(new RecordParser(parser, new JsonText(bytes), nowMs, encoder)));
+            return JsonInput.stream(
+                    new ByteArrayInputStream(bytes),
+                    parser -> step.read(new RecordParser(parser, new JsonText(bytes), nowMs, encoder)));
         } catch (IOException e) {
             throw new UncheckedIOException(e); // the body is in memory
         }
@@ -276,7 +276,8 @@ public final class RecordParser {
             return text();
         }
         long start = parser.currentTokenLocation().getCharOffset();
-        byte[] json = sent.compact(start, parser.skipChildren().currentLocation().getCharOffset());
+        byte[] json =
+                sent.compact(start, parser.skipChildren().currentLocation().getCharOffset());
         if (Arrays.mismatch(json, BINARY_START) != BINARY_START.length) {
             return json;
         }
@@ -298,7 +299,7 @@ public final class RecordParser {
             return parser.getText().getBytes(StandardCharsets.UTF_8);
         }
         ByteArrayBuilder bytes = new ByteArrayBuilder();
- try (Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
+        try (Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8)) {
             parser.getText(out);
         }
         return bytes.toByteArray();

@@ -205,7 +205,8 @@ public final class RecordRoutes {
                         .copiedEnds(List.of(ends.partition()))
                         .thenApply(copied -> copied.get(ends.partition()))
                 : CompletableFuture.completedFuture(-1L);
-        return copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, ends, writing).write(created));
+        return writing.unlessStored(
+                copiedEnd.thenCompose(end -> new ConditionalWrite(conditions, tag, end, ends, writing).write(created)));
     }
 
     /** Auto-creates the topic under the same conditions as for a Kafka producer. */

@@ -33,7 +33,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
@@ -68,8 +67,8 @@ final class RecordWriting {
 
     /** A record and its outcome: an offset, an error, or that an earlier request has stored it. */
     private static final class Written implements JsonBody {
-        final int partition;
         final NewRecord given;
+        int partition;
         long offset = -1;
         long timestampMs;
         boolean duplicate;
@@ -110,8 +109,10 @@ final class RecordWriting {
         int withoutKey = origin.producer()
                 .map(producer -> Math.floorMod(producer.id(), topic.partitionCount()))
                 .orElseGet(() -> origin.client().runtime().fastRandom().nextInt(topic.partitionCount()));
+        KeyPlacement placement = topic.keyPlacement();
         for (NewRecord record : records) {
-            writing.records.add(new Written(partitionOf(record, topic, withoutKey), record));
+            record.partition().ifPresent(partition -> Cluster.checkPartition(partition, topic));
+            writing.records.add(new Written(record.partitionIn(placement, withoutKey), record));
         }
         return writing;
     }
@@ -138,7 +139,7 @@ final class RecordWriting {
         return actualEnd;
     }
 
-    /** Prepares a write of records with one key. If {@code onlyAt} is present, the key must be at that version. */
+    /** Prepares an atomic write of records with one key. If {@code onlyAt} is present, the key must be at that version. */
     static RecordWriting ofKey(Origin origin, TopicImage topic, List<NewRecord> records, Optional<KeyVersion> onlyAt) {
         RecordWriting writing = of(origin, topic, null, records);
         writing.expectedVersion = onlyAt;
@@ -149,23 +150,46 @@ final class RecordWriting {
     }
 
     CompletableFuture<Response> write() {
-        return writeFrom(0).thenApply(done -> toResponse());
+        return origin.producer()
+                .map(producer -> earlierAttempt())
+                .filter(EarlierAttempt::mayBeElsewhere)
+                .map(earlier -> earlier.find().thenCompose(found -> {
+                    found.ifPresent(this::resume);
+                    return writeFrom(0);
+                }))
+                .orElseGet(() -> writeFrom(0))
+                .thenApply(done -> toResponse());
     }
 
-    /** Chooses the key's home, or else the partition that Kafka's producer would. */
-    private static int partitionOf(NewRecord record, TopicImage topic, int withoutKey) {
-        if (record.partition().isPresent()) {
-            Cluster.checkPartition(record.partition().getAsInt(), topic);
-            return record.partition().getAsInt();
+    /** Reports a duplicate instead of a failed precondition, because the retry of a stored write conflicts with that write. */
+    CompletableFuture<Response> unlessStored(CompletableFuture<Response> conditional) {
+        return origin.producer().isEmpty()
+                ? conditional
+                : conditional.exceptionallyComposeAsync(
+                        failure -> {
+                            HttpError error = HttpError.unwrap(failure);
+                            if (!error.status().equals(HttpResponseStatus.PRECONDITION_FAILED)) {
+                                throw error;
+                            }
+                            return earlierAttempt().find().thenApply(found -> {
+                                resume(found.orElseThrow(() -> error));
+                                return toResponse();
+                            });
+                        },
+                        client.executor());
+    }
+
+    private EarlierAttempt earlierAttempt() {
+        return new EarlierAttempt(
+                origin, topic, records.stream().map(one -> one.given).toList());
+    }
+
+    /** Adopts the partitions of an earlier attempt, so that a further retry finds all records in one layout. */
+    private void resume(EarlierAttempt.Found found) {
+        for (int i = 0; i < records.size(); i++) {
+            records.get(i).partition = found.partitions()[i];
+            records.get(i).duplicate = found.isStored(i);
         }
-        if (record.record().key() == null) {
-            return withoutKey;
-        }
-        byte[] key = Utils.toArray(record.record().key());
-        KeyPlacement placement = topic.keyPlacement();
-        return placement.hasHomes()
-                ? placement.home(key)
-                : BuiltInPartitioner.partitionForKey(key, topic.partitionCount());
     }
 
     /** Sends the records in sequential chunks to preserve their order, and stops at the first error. */
@@ -178,12 +202,16 @@ final class RecordWriting {
         Map<Integer, List<Written>> byPartition = new TreeMap<>();
         while (end < records.size()) {
             Written next = records.get(end);
-            boolean atomic = origin.producer().isPresent() || expectedEnd.isPresent() || expectedVersion.isPresent();
+            boolean atomic = origin.producer().isPresent() || expectedEnd.isPresent() || tag == null;
             if (end > first && !atomic && bytes + next.given.sizeBytes() > MAX_BATCH_BYTES) {
                 break;
             }
             bytes += next.given.sizeBytes();
-            byPartition.computeIfAbsent(next.partition, id -> new ArrayList<>()).add(next);
+            if (!next.duplicate) {
+                byPartition
+                        .computeIfAbsent(next.partition, id -> new ArrayList<>())
+                        .add(next);
+            }
             end++;
         }
         List<Written> chunk = records.subList(first, end);
@@ -220,7 +248,8 @@ final class RecordWriting {
                 });
     }
 
-    private Optional<HttpError> errorOf(StreamStatus status) {
+    /** Returns empty for a duplicate. */
+    static Optional<HttpError> errorOf(TopicImage topic, StreamStatus status) {
         return Optional.ofNullable(
                 switch (status.outcome()) {
                     case DUPLICATE -> null;
@@ -245,7 +274,7 @@ final class RecordWriting {
     private void settle(List<Written> batch, PartitionProduceResponse response) {
         Optional<StreamStatus> notStored = StreamStatus.in(response);
         if (notStored.isPresent()) {
-            Optional<HttpError> reason = errorOf(notStored.get());
+            Optional<HttpError> reason = errorOf(topic, notStored.get());
             batch.forEach(one -> {
                 one.error = reason;
                 one.duplicate = reason.isEmpty();

@@ -89,7 +89,8 @@ class HttpRulesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a=%", "a=%1", "a=%1&b", "a=%zz", "a=%ff", "a=%C3", "a=é", "%ff=1", "=", "=a", "b&=a=1", "?a=1"})
+    @ValueSource(
+            strings = {"a=%", "a=%1", "a=%1&b", "a=%zz", "a=%ff", "a=%C3", "a=é", "%ff=1", "=", "=a", "b&=a=1", "?a=1"})
     void malformedQueryIsRejected(String query) {
         assertThatThrownBy(() -> Query.parse(query, Set.of("a", "b")))
                 .isInstanceOfSatisfying(

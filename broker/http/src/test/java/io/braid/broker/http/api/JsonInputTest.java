@@ -1,13 +1,13 @@
 package io.braid.broker.http.api;
 
-import java.util.function.Consumer;
-import java.util.List;
-import java.io.InputStream;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,10 +58,14 @@ class JsonInputTest {
     @ParameterizedTest
     @CsvSource({"ISO-8859-1, ö, not valid UTF-8", "UTF-16, a, not valid UTF-8", "UTF-8, \\udc00, unpaired surrogate"})
     void everyKindOfBodyRejectsTextThatWouldChange(String charset, String text, String cause) throws IOException {
-        List<Consumer<InputStream>> kinds = List.of(JsonInput::tree, JsonInput::schemaTree, body -> JsonInput.stream(body, parser -> parser.nextFieldName() + parser.nextTextValue()));
+        List<Consumer<InputStream>> kinds = List.of(
+                JsonInput::tree,
+                JsonInput::schemaTree,
+                body -> JsonInput.stream(body, parser -> parser.nextFieldName() + parser.nextTextValue()));
         for (String json : List.of("{\"a\": \"%s\"}", "{\"%s\": \"a\"}")) {
             byte[] body = json.replace("%s", text).getBytes(charset);
-            kinds.forEach(kind -> assertThatThrownBy(() -> kind.accept(new ByteArrayInputStream(body))).hasMessageContaining(cause));
+            kinds.forEach(kind -> assertThatThrownBy(() -> kind.accept(new ByteArrayInputStream(body)))
+                    .hasMessageContaining(cause));
         }
     }
 

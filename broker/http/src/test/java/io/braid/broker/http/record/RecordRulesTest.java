@@ -290,9 +290,12 @@ class RecordRulesTest {
             values.add("{\"" + "aü€🌻".repeat(random.nextInt(9)) + "\":[" + random.nextInt(1 << (i % 30)) + "]}");
         }
 
-        List<NewRecord> records = parse("\uFEFF{\"records\": [{\"value\":" + String.join("}, {\"value\": ", values) + "}]}");
+        List<NewRecord> records =
+                parse("\uFEFF{\"records\": [{\"value\":" + String.join("}, {\"value\": ", values) + "}]}");
 
-        assertThat(records).map(one -> StandardCharsets.UTF_8.decode(one.record().value()).toString()).isEqualTo(values);
+        assertThat(records)
+                .map(one -> StandardCharsets.UTF_8.decode(one.record().value()).toString())
+                .isEqualTo(values);
     }
 
     @ParameterizedTest
@@ -306,10 +309,12 @@ class RecordRulesTest {
                     C:\\temp\\u00fc                      | C:\\temp\\u00fc
                     """)
     void escapesAreResolvedOnlyInJson(String stored, String searched) {
-        assertThat(JsonText.unescape(StandardCharsets.UTF_8.encode(stored))).isEqualTo(StandardCharsets.UTF_8.encode(searched));
+        assertThat(JsonText.unescape(StandardCharsets.UTF_8.encode(stored)))
+                .isEqualTo(StandardCharsets.UTF_8.encode(searched));
     }
 
-    @Test void longStringKeepsItsSurrogatePairs() {
+    @Test
+    void longStringKeepsItsSurrogatePairs() {
         String text = "a" + "🌻".repeat(100_000);
         SimpleRecord record = parse("{\"value\": \"" + text + "\"}").get(0).record();
         assertThat(StandardCharsets.UTF_8.decode(record.value()).toString()).isEqualTo(text);
@@ -325,7 +330,10 @@ class RecordRulesTest {
                 "{'value': {'base64'",
                 "{'value': 1} 2",
                 "{'value': 1, 'value': 2}",
-                "{'value': '\\ud83d'}", "{'value': 1, 'key': 'a\\udc00b'}", "{'value': 1, 'headers': {'\\ud83d': 1}}", "{'value': 1, 'headers': [{'name': '\\ud83da'}]}",
+                "{'value': '\\ud83d'}",
+                "{'value': 1, 'key': 'a\\udc00b'}",
+                "{'value': 1, 'headers': {'\\ud83d': 1}}",
+                "{'value': 1, 'headers': [{'name': '\\ud83da'}]}",
                 "{'value': 1, 'records': []}",
                 "{'records': [{'value': 1}], 'value': 1}",
                 "{'records': [1]}",

@@ -10,6 +10,8 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -41,7 +44,7 @@ class HttpKeysTest {
 
     @BeforeAll
     void start(@TempDir Path data) throws Exception {
-        node = TestNode.start(data);
+        node = TestNode.start(data, "stream.listener", "127.0.0.1:0");
         http = new TestHttpClient(node.adminAddress());
         create("errors", 2, INDEX);
         create("unindexed", 1, "");
@@ -394,7 +397,8 @@ class HttpKeysTest {
         assertThat(values(records + "?key=a%2A")).hasSize(2);
     }
 
-    @Test void anyBytesCanBeAKey() throws Exception {
+    @Test
+    void anyBytesCanBeAKey() throws Exception {
         String topic = create("bytes", 4, PLACED);
         List<byte[]> keys = new ArrayList<>();
         for (String text : List.of("", "/", "..", "a+b c*", "🌻", "k".repeat(20_000))) {
@@ -458,6 +462,154 @@ class HttpKeysTest {
         ok(http.post(
                 key, "{'value': 7}", "if-match", http.post(key, "{'value': 6}").header("etag")));
         assertThat(values(key)).containsExactly("1", "2", "3", "4", "5", "6", "7");
+    }
+
+    @Test
+    void weakTagIsExplainedAndForeignTagIsIgnored() throws Exception {
+        String key = create("tags", 1, INDEX) + "/keys/a";
+        String version = http.post(key, "{'value': 1}").header("etag");
+
+        assertThat(http.post(key, "{'value': 2}", "if-match", "W/" + version).text())
+                .contains("weak tag")
+                .doesNotContain("again");
+        ok(http.post(key, "{'value': 2}", "if-match", "\"other\", " + version));
+    }
+
+    @Test
+    void appendToAKeyIsAtomicWithoutACondition() throws Exception {
+        String key = create("atomic", 1, INDEX) + "/keys/a";
+
+        Reply reply = http.post(key, "{'records': [{'value': 'debit'}, {'value': '" + "x".repeat(1_200_000) + "'}]}");
+
+        assertThat(reply.status()).isEqualTo(413);
+        assertThat(values(key)).isEmpty();
+    }
+
+    @Test
+    void concurrentAppendsToAnExistingKeyAllSucceed() throws Exception {
+        String key = create("hot", 4, PLACED) + "/keys/a";
+        ok(http.post(key, "{'value': 0}"));
+        var append = http.request(key, "if-match", "*", "content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"value\": 1}"))
+                .build();
+
+        var replies = IntStream.range(0, 200)
+                .mapToObj(i -> http.client().sendAsync(append, HttpResponse.BodyHandlers.ofString()))
+                .toList();
+
+        assertThat(replies).allSatisfy(reply -> assertThat(reply.join().statusCode())
+                .as(reply.join().body())
+                .isEqualTo(200));
+        assertThat(values(key)).hasSize(201);
+    }
+
+    private Reply postAs(String producer, int sequence, String path, String body, String... condition)
+            throws Exception {
+        List<String> headers =
+                new ArrayList<>(List.of("Producer-Id", producer, "Producer-Epoch", "0", "Producer-Seq", "" + sequence));
+        headers.addAll(List.of(condition));
+        return http.post(path, body, headers.toArray(String[]::new));
+    }
+
+    private void alter(String topic, String change) throws Exception {
+        Reply altered = http.send("PATCH", topic, change);
+        assertThat(altered.status()).as(altered.text()).isEqualTo(204);
+    }
+
+    @Test
+    void retryOfAStoredConditionalWriteIsADuplicate() throws Exception {
+        String topic = create("retried", 4, "");
+        alter(topic, "{'settings': {" + PLACED + "}}");
+        awaitIndex(topic);
+        String absent = http.get(topic + "/keys/b").header("etag");
+        String versions = absent + ", "
+                + http.post(topic + "/keys/b", "{'value': 0}", "if-match", absent)
+                        .header("etag");
+
+        for (List<String> write : List.of(
+                List.of(topic + "/keys/a", "if-none-match", "*"),
+                List.of(topic + "/keys/b", "if-match", versions),
+                List.of("/v1/topics/retried-new/records", "if-none-match", "*"))) {
+            String path = write.get(0);
+            String[] condition = {write.get(1), write.get(2)};
+            assertThat(ok(postAs(path, 1, path, "{'value': 1}", condition)).findValues("offset"))
+                    .hasSize(1);
+            assertThat(ok(postAs(path, 1, path, "{'value': 1}", condition)).findValues("duplicate"))
+                    .hasSize(1);
+            assertThat(postAs(path, 0, path, "{'value': 1}", condition).status())
+                    .isEqualTo(409);
+            assertThat(postAs(path, 2, path, "{'value': 1}", condition).status())
+                    .isEqualTo(412);
+        }
+    }
+
+    @Test
+    void retryIsStoredOnceAfterThePartitionsHaveChanged() throws Exception {
+        String topic = create("grown", 1, "");
+        List<String> bodies = new ArrayList<>();
+        for (String change :
+                List.of("{'partitions': 3}", "{'partitions': 8}", "{'settings': {'key.partitioner': 'crc32'}}")) {
+            for (int i = 0; i < 8; i++) {
+                bodies.add("{" + (i % 4 == 0 ? "" : "'key': 'k" + bodies.size() + "', ") + "'value': 1}");
+                assertThat(ok(postAs("p" + bodies.size(), 0, topic + "/records", bodies.get(bodies.size() - 1)))
+                                .findValues("offset"))
+                        .hasSize(1);
+            }
+            alter(topic, change);
+
+            for (int i = 0; i < bodies.size(); i++) {
+                assertThat(ok(postAs("p" + (i + 1), 0, topic + "/records", bodies.get(i)))
+                                .findValues("duplicate"))
+                        .hasSize(1);
+            }
+        }
+        assertThat(values(topic + "/records")).hasSameSizeAs(bodies);
+    }
+
+    @Test
+    void retryForSeveralPartitionsIsCompletedUnlessItsFirstLayoutIsUnknown() throws Exception {
+        String topic = create("spread", 1, "");
+        String path = topic + "/records";
+        String records = IntStream.range(0, 20)
+                .mapToObj(i -> "{'key': 'k" + i + "', 'value': 1}")
+                .collect(Collectors.joining(","));
+        String large = "{'records': [" + records + ", {'partition': 2, 'value': '" + "x".repeat(5000)
+                + "'}, {'key': 'last', 'value': 1}]}";
+        ok(postAs("before", 0, path, "{'records': [" + records + "]}"));
+        alter(topic, "{'partitions': 4}");
+        alter(topic, "{'settings': {'max.message.bytes': '2000'}}");
+
+        assertThat(postAs("before", 0, path, "{'records': [" + records + "]}").error())
+                .isEqualTo("PARTITIONS_CHANGED");
+        alter(topic, "{'partitions': 5}");
+        Reply partial = postAs("after", 0, path, large);
+        assertThat(partial.status()).isEqualTo(413);
+        assertThat(partial.json().findValues("offset")).isNotEmpty();
+        alter(topic, "{'settings': {'max.message.bytes': null}}");
+
+        assertThat(ok(postAs("after", 0, path, large)).findValues("duplicate"))
+                .hasSameSizeAs(partial.json().findValues("offset"));
+        assertThat(values(path)).hasSize(42);
+    }
+
+    @Test
+    void keysPassTheDocumentedProxyUnchanged(@TempDir Path directory) throws Exception {
+        String topic = create("proxied", 1, INDEX);
+        try (var nginx = DocumentedNginx.start(node, directory)) {
+            TestHttpClient proxy = new TestHttpClient(nginx.address());
+            Waits.await("nginx listens")
+                    .ignoreExceptions()
+                    .until(() -> proxy.get("/braid/").status() == 200);
+
+            for (String key : List.of("/17", "acme/17", "acme/../18", "a?b%2F")) {
+                String path = topic + "/keys/" + URLEncoder.encode(key, UTF_8);
+                ok(proxy.post("/braid" + path, "{'value': 'admin'}"));
+                ok(proxy.post(path, "{'value': 'stream'}"));
+                assertThat(values(path)).as(key).containsExactly("admin", "stream");
+                assertThat(ok(proxy.get("/braid" + path + "?limit=1")).get("records"))
+                        .hasSize(1);
+            }
+        }
     }
 
     @Test

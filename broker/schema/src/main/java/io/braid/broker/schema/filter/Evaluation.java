@@ -47,7 +47,7 @@ final class Evaluation {
     }
 
     static boolean isTrue(JsonNode result) {
- JsonNode node = RecordFields.typed(result);
+        JsonNode node = RecordFields.typed(result);
         return switch (node.getNodeType()) {
             case STRING -> !node.textValue().isEmpty();
             case ARRAY, OBJECT -> !node.isEmpty();
@@ -71,7 +71,9 @@ final class Evaluation {
             JsonNode other = toNumber(right);
             return one.isNumber() && other.isNumber() && one.decimalValue().compareTo(other.decimalValue()) == 0;
         }
-        return (left.isTextual() && right.isTextual()) ? text(left).equals(text(right)) : RecordFields.typed(left).equals(RecordFields.typed(right));
+        return (left.isTextual() && right.isTextual())
+                ? text(left).equals(text(right))
+                : RecordFields.typed(left).equals(RecordFields.typed(right));
     }
 
     private boolean equalMembers(JsonNode left, JsonNode right) {
@@ -100,7 +102,7 @@ final class Evaluation {
 
     /** Accepts strings, because headers, text keys and Protobuf's 64-bit integers are strings in JSON. */
     JsonNode toNumber(JsonNode given) {
- JsonNode node = RecordFields.typed(given);
+        JsonNode node = RecordFields.typed(given);
         if (node.isNumber()) {
             charge(node.decimalValue().precision() / 4);
             return node;

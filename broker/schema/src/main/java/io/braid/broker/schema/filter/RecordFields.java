@@ -1,9 +1,5 @@
 package io.braid.broker.schema.filter;
 
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import java.math.BigDecimal;
-import java.util.regex.Matcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -13,12 +9,16 @@ import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.braid.broker.schema.Decoded;
+import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
 
@@ -30,7 +30,8 @@ final class RecordFields {
     private static final int MAX_TOKENS = 200_000;
     private static final int MAX_DEPTH = 200;
     private static final Pattern JSON_START = Pattern.compile("\\s*+(?:[{\\[\"]|null\\s*+\\z)");
-    private static final Pattern JSON_SCALAR = Pattern.compile("\\s*+(?:(true|false)|((?!-?0\\d)" + Evaluation.NUMBER + "))\\s*+");
+    private static final Pattern JSON_SCALAR =
+            Pattern.compile("\\s*+(?:(true|false)|((?!-?0\\d)" + Evaluation.NUMBER + "))\\s*+");
 
     static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
@@ -55,7 +56,9 @@ final class RecordFields {
             if (!scalar.matches()) {
                 typed = this;
             } else {
-                typed = scalar.group(1) != null ? BooleanNode.valueOf(scalar.group(1).equals("true")) : DecimalNode.valueOf(new BigDecimal(scalar.group(2)));
+                typed = scalar.group(1) != null
+                        ? BooleanNode.valueOf(scalar.group(1).equals("true"))
+                        : DecimalNode.valueOf(new BigDecimal(scalar.group(2)));
             }
         }
     }

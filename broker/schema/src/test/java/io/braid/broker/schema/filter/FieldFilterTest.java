@@ -99,7 +99,8 @@ class FieldFilterTest {
         assertThat(new FieldFilter(expression).matches(record(value))).isTrue();
     }
 
-    @Test void countsRecordsWithoutAResultButNotTombstones() {
+    @Test
+    void countsRecordsWithoutAResultButNotTombstones() {
         FieldFilter filter = new FieldFilter("value.n > 1");
         for (String value :
                 new String[] {"text", "{\"n\": 2", "\0\0\0\0\1", "{\"n\": []}", "[1e99999999999]", null, "{}"}) {

@@ -76,7 +76,7 @@ public final class KeyCheck {
      * written constantly does not delay one.
      */
     boolean checkOutdated(long logEndOffset) {
-        boolean met = found.error() == Errors.NONE && current().equals(expected);
+        boolean met = found.error() == Errors.NONE && current().equals(expected); // no write can undo withAnyRecord
         outdated = watch.isLost() || (met && mayHaveRecordFrom(found.highWatermark(), logEndOffset));
         return outdated;
     }
@@ -90,7 +90,7 @@ public final class KeyCheck {
     boolean admit(PartitionAppend append) {
         if (found.error() != Errors.NONE) {
             append.fail(found.error(), found.message());
-        } else if (!current().equals(expected)) {
+        } else if (!isMet()) {
             append.failProvisionally(
                     KeyCondition.CONFLICT,
                     "the key " + KeyText.quote(key) + " is at version " + current() + ", not at " + expected);
@@ -100,7 +100,7 @@ public final class KeyCheck {
 
     /** Returns whether the client expects a record that this leader lacks, which a newer leader could explain. */
     boolean isBehindClient() {
-        return found.offset() <= expected.offset() && !current().equals(expected);
+        return found.offset() <= expected.offset() && !isMet();
     }
 
     /** Returns the key's version after a successful append or a conflict. */
@@ -118,6 +118,12 @@ public final class KeyCheck {
                         ? current()
                         : expected.withRecord(
                                 last, append.logAppendTimeMs() < 0 ? lastTimestampMs : append.logAppendTimeMs()));
+    }
+
+    private boolean isMet() {
+        return expected.isAnyRecord()
+                ? found.offset() != KeyVersion.NO_RECORD
+                : current().equals(expected);
     }
 
     private KeyVersion current() {
