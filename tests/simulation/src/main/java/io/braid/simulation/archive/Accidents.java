@@ -1,5 +1,7 @@
 package io.braid.simulation.archive;
 
+import io.braid.simulation.cluster.Machine;
+import java.util.function.Predicate;
 import io.braid.log.store.StoreException;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.World;
@@ -34,8 +36,26 @@ final class Accidents {
                 random.pick(List.of(".segment", ".segment", ".segment", ".catalog", "/pins/", "/backups/data/")));
         boolean onlyRepairable = random.oneIn(2);
         int share = random.pick(List.of(1, 3, 10));
+        damage(keys, key -> random.oneIn(share) && (!onlyRepairable || isRepairable(key)), random);
+    }
+
+    /** Lets a node fall behind the archive, and then damages the objects that its outdated logs can repair. */
+    SimProcess.Task strikeDuringOutage(Machine machine, SeededRandom random) throws Exception {
+        machine.stop();
+        Thread.sleep(random.between(4_000, 10_000));
+        return () -> {
+            damage(
+                    bucket.keysWith(".segment"),
+                    key -> archives.replicasOf(key).stream()
+                            .anyMatch(replica -> replica.machine() == machine && replica.canRepair(key)),
+                    random);
+            machine.start();
+        };
+    }
+
+    private void damage(List<String> keys, Predicate<String> selected, SeededRandom random) throws StoreException {
         for (String key : keys) {
-            if (random.oneIn(share) && (!onlyRepairable || isRepairable(key)) && isDetectable(key) && struck.add(key)) {
+            if (selected.test(key) && isDetectable(key) && struck.add(key)) {
                 bucket.damage(key, random);
                 if (!bucket.has(key)) {
                     lost.add(key);

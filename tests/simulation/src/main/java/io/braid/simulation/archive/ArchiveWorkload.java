@@ -1,5 +1,6 @@
 package io.braid.simulation.archive;
 
+import io.braid.simulation.faults.Outages;
 import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StorageRequest;
@@ -100,6 +101,7 @@ public final class ArchiveWorkload extends Actor implements Workload {
                 new Action("store outage", 6, store::outage),
                 new Action("frequent store faults", 8, store::storm),
                 new Action("damage objects", 25, accidents::strike),
+                new Outages(cluster).overlapping("damage objects during an outage", 15, accidents::strikeDuringOutage),
                 new Action("trim archived records", 40, trimmed::trim),
                 new Action("change local retention", 10, this::changeLocalRetention),
                 new Action(

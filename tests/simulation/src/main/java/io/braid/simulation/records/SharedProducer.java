@@ -45,6 +45,7 @@ final class SharedProducer extends Actor {
         world.log("uses Kafka's client with " + codec);
         var producer = cluster.kafkaProducer(
                 "bootstrap.servers=" + bootstrap,
+                "max.block.ms=120000", // A silent broker can hold the only metadata request for two request timeouts.
                 "compression.type=" + codec.name().toLowerCase(Locale.ROOT));
         keepWriting(write -> {
             var unused = producer.send(

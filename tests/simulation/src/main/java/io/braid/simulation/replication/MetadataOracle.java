@@ -119,7 +119,8 @@ final class MetadataOracle extends Actor {
             shards.apply(shard.id()).onForcedElection(shard);
         } else if (!verified && !old.isr().containsAll(shard.isr())) {
             world.checkAlways(
-                    cause instanceof Command.ElectLeaders request && request.election() == Command.Election.UNCLEAN,
+                    (cause instanceof Command.ElectLeaders request && request.election() == Command.Election.UNCLEAN)
+                            || UncleanElections.hasConsent(newest(), shard),
                     "elections are clean",
                     change);
             shards.apply(shard.id()).onUncleanElection(shard.leaderEpoch());

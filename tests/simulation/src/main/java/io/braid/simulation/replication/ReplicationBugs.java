@@ -1,5 +1,6 @@
 package io.braid.simulation.replication;
 
+import java.util.stream.Collectors;
 import io.braid.broker.peer.ShardUpdate;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.controller.Command;
@@ -69,6 +70,14 @@ public final class ReplicationBugs {
                     "unclean-elections",
                     SHARD + "replica.FetchResponder.divergence",
                     call -> Optional.empty()),
+            bug(
+                    "one-topic-allows-unclean-elections",
+                    "one topic's consent to unclean elections applies to the other topics of its pool",
+                    "unclean-elections",
+                    CONTROLLER + "UncleanElections.allowedShards",
+                    call -> call.argument(ClusterImage.class).topic("consenting").stream()
+                            .flatMap(topic -> topic.shardIds().stream())
+                            .collect(Collectors.toSet())),
             bug(
                     "election-outside-isr",
                     "a replica outside the ISR is elected leader",

@@ -1,5 +1,9 @@
 package io.braid.simulation.replication;
 
+import java.util.Optional;
+import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -22,6 +26,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 public final class UncleanElections extends Actor implements Workload {
     private static final String TOPIC = "lossy";
 
+    /** An empty topic that allows automatic unclean elections, and shares its shards with topics that do not. */
+    private static final String CONSENTING = "consenting";
+
     /** Some features could store their records in the same pool, or check the records of this topic. */
     private final boolean enabled;
 
@@ -39,6 +46,17 @@ public final class UncleanElections extends Actor implements Workload {
                 .isPresent();
     }
 
+    /** Returns whether a shard stores no topic that forbids automatic unclean elections. */
+    static boolean hasConsent(ClusterImage image, ShardImage shard) {
+        Set<String> names = new HashSet<>();
+        image.forEachTopic(topic -> {
+            if (!topic.isView() && topic.shardIds().contains(shard.id())) {
+                names.add(topic.name());
+            }
+        });
+        return names.equals(Set.of(CONSENTING));
+    }
+
     @Override
     public void start() throws Exception {
         if (!enabled) {
@@ -46,6 +64,8 @@ public final class UncleanElections extends Actor implements Workload {
         }
         // Its replication factor gives the topic a separate pool.
         cluster.createTopic(new NewTopic(TOPIC, 1, (short) 2));
+        cluster.createTopic(new NewTopic(CONSENTING, Optional.of(3), Optional.empty())
+                .configs(Map.of("unclean.leader.election.enable", "true")));
         world.spawn("lossy-producer", () -> {
             KafkaProducer<String, String> producer = cluster.kafkaProducer("acks=1");
             while (world.isWriting()) {
