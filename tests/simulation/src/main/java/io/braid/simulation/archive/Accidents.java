@@ -1,9 +1,8 @@
 package io.braid.simulation.archive;
 
-import io.braid.simulation.cluster.Machine;
-import java.util.function.Predicate;
 import io.braid.log.store.StoreException;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.kernel.SimProcess;
 import java.util.HashSet;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Damages stored objects. The replicas must repair those of which they have a copy, and the operator puts the others back. */
 final class Accidents {

@@ -1,6 +1,5 @@
 package io.braid.simulation.archive;
 
-import io.braid.simulation.faults.Outages;
 import io.braid.broker.operator.ShardStorage;
 import io.braid.broker.operator.StorageAction;
 import io.braid.broker.operator.StorageRequest;
@@ -14,6 +13,7 @@ import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.disk.SimDisk;
+import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
 import io.braid.simulation.ledger.TopicHistory;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.braid.simulation.replication;
 
-import java.util.stream.Collectors;
 import io.braid.broker.peer.ShardUpdate;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.controller.Command;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /** The planted bugs of elections, replication and recovery. */

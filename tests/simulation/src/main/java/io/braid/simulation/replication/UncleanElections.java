@@ -1,9 +1,5 @@
 package io.braid.simulation.replication;
 
-import java.util.Optional;
-import java.util.Map;
-import java.util.HashSet;
-import java.util.Set;
 import io.braid.controller.Command;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
@@ -15,7 +11,11 @@ import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.cluster.Workload;
 import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
