@@ -1,6 +1,7 @@
 # Adds TLS on all connections and client authentication to the nodes of docker-compose.yml:
 #   bin/braid secure --installed /etc/braid braid-1 braid-2 braid-3
 #   sudo chown -R 10001 braid-secure/braid-?      (the user in the containers)
+#   sudo chown 65534 braid-secure/metrics.password      (the user of Prometheus)
 #   docker compose -f docker-compose.yml -f docker-compose.secure.yml up -d
 #   bin/braid topics list --bootstrap 127.0.0.1:19092 --command-config braid-secure/client.properties
 # The console is at https://127.0.0.1:19644; sign in as admin with the password from that file.
@@ -13,6 +14,8 @@ x-secure: &secure
   BRAID_SASL_INITIAL_USERS_FILE: /etc/braid/users.properties
   BRAID_AUTHORIZER_CLASS_NAME: org.apache.kafka.metadata.authorizer.StandardAuthorizer
   BRAID_SUPER_USERS: User:admin
+  BRAID_METRICS_PASSWORD_FILE: /etc/braid/metrics.password
+  BRAID_MIRROR_SECRET_KEY_FILE: /etc/braid/mirror.key
   BRAID_SSL_KEYSTORE_TYPE: PEM
   BRAID_SSL_KEYSTORE_LOCATION: /etc/braid/clients.pem
   BRAID_CLUSTER_TLS_KEY_FILE: /etc/braid/node.key
@@ -40,3 +43,9 @@ services:
     environment:
       <<: *secure
       BRAID_ADVERTISED_LISTENERS: SASL_SSL://braid-3:9092,HOST://127.0.0.1:39092
+
+  prometheus:
+    command: [--config.file=/etc/prometheus/secure.yml, --storage.tsdb.path=/prometheus]
+    volumes:
+      - ./braid-secure/authority.pem:/etc/braid/authority.pem:ro
+      - ./braid-secure/metrics.password:/etc/braid/metrics.password:ro

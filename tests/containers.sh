@@ -130,6 +130,7 @@ test_secure() {
   password=$(sed -n 's/.* password="\([^"]*\)".*/\1/p' "$work/secure/braid-secure/client.properties")
   curl -sf --cacert "$work/secure/braid-secure/authority.pem" -u "admin:$password" https://127.0.0.1:19644/v1/topics/secured > "$work/out" ||
     { echo "FAIL the administrator cannot access the console"; exit 1; }
+  [ "$(curl -s -o /dev/null -w '%{http_code}' http://127.0.0.1:19644/metrics)" != 200 ] || { echo "FAIL the metrics are public"; exit 1; }
   (cd "$work/secure" && compose -f docker-compose.yml -f docker-compose.secure.yml down -v > /dev/null 2>&1)
   echo "ok: docker-compose.secure.yml admits only the administrator"
 }

@@ -9,7 +9,7 @@ version=${1:-2.4.1}
 braid=${BRAID:-$here/../bin/braid}
 latest=$("$here/../perf/compare.sh" --fetch)
 work=$(mktemp -d "${TMPDIR:-/tmp}/braid-sources.XXXXXX")
-export DIR=$work/cluster BASE=${BASE:-25600} NODES=1 BRAID_HEAP=${BRAID_HEAP:-256m}
+export DIR=$work/cluster BASE=${BASE:-25600} NODES=1 BRAID_HEAP=${BRAID_HEAP:-256m} SETTINGS="mirror.secret.key=a-key-for-this-test ${SETTINGS:-}"
 plain=127.0.0.1:$((BASE + 100)) secure=127.0.0.1:$((BASE + 101)) quorum=127.0.0.1:$((BASE + 102))
 cleanup() {
   local status=$? pids

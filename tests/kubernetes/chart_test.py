@@ -113,10 +113,13 @@ class ChartTest(unittest.TestCase):
         self.assertIn(",GATEWAY://a.test:30096", json.dumps(pod(objects)))
 
     def test_monitoring_has_the_projects_rules_and_dashboards(self):
-        objects = render(FEATURES, "--set=monitoring.podMonitor=true,monitoring.alerts=true,monitoring.endpoint.scheme=https")
+        objects = render(FEATURES, "--set=monitoring.podMonitor=true,monitoring.alerts=true,monitoring.endpoint.interval=5s")
         self.assertEqual(objects["PrometheusRule/braid"]["spec"], yaml.safe_load(Path("deploy/prometheus/alerts.yml").read_text()))
         (endpoint,) = objects["PodMonitor/braid"]["spec"]["podMetricsEndpoints"]
-        self.assertEqual(endpoint["scheme"], "https")
+        self.assertEqual((endpoint["interval"], endpoint["scheme"]), ("5s", "https"))
+        self.assertEqual(endpoint["basicAuth"]["password"], {"name": "braid-secure", "key": "metrics.password"})
+        self.assertEqual(objects["Secret/" + endpoint["basicAuth"]["username"]["name"]]["stringData"], {"username": "metrics"})
+        self.assertIn("BRAID_METRICS_PASSWORD_FILE", objects["ConfigMap/braid-secure"]["data"])
         self.assertIn({"targetLabel": "job", "replacement": "braid"}, endpoint["relabelings"])
         dashboards = objects["ConfigMap/braid-dashboards"]["data"]
         self.assertEqual(set(dashboards), {f"braid-{file.name}" for file in Path("deploy/grafana/dashboards").iterdir()})

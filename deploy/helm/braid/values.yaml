@@ -98,7 +98,7 @@ monitoring:
   alerts: false
   # The labels by which your Prometheus selects both.
   labels: {}
-  # Additional fields of the PodMonitor's endpoint, such as scheme, tlsConfig and basicAuth.
+  # Additional fields of the PodMonitor's endpoint. With security.enabled, scheme, tlsConfig and basicAuth use the cluster's secret by default.
   endpoint:
     interval: 10s
   # A ConfigMap for Grafana's dashboard sidecar, and the uid of the data source that the dashboards query.

@@ -14,6 +14,7 @@ data:
   BRAID_CLUSTER_TLS_KEY_FILE: /etc/braid/node.key
   BRAID_LISTENER_SECURITY_PROTOCOL_MAP: ADMIN:SSL
   BRAID_LISTENERS: SASL_SSL://0.0.0.0:9092
+  BRAID_MIRROR_SECRET_KEY_FILE: /etc/braid/mirror.key
   BRAID_RAFT_TLS_AUTHORITY_FILE: /etc/braid/cluster-authority.pem
   BRAID_RAFT_TLS_CERTIFICATE_FILE: /etc/braid/node.pem
   BRAID_RAFT_TLS_KEY_FILE: /etc/braid/node.key

@@ -6,6 +6,7 @@
     "sasl.initial.users.file" "/etc/braid/users.properties"
     "authorizer.class.name" "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
     "super.users" "User:admin"
+    "mirror.secret.key.file" "/etc/braid/mirror.key"
     "ssl.keystore.type" "PEM"
     "ssl.keystore.location" "/etc/braid/clients.pem"
     "cluster.tls.key.file" "/etc/braid/node.key"
@@ -14,6 +15,8 @@
     "raft.tls.key.file" "/etc/braid/node.key"
     "raft.tls.certificate.file" "/etc/braid/node.pem"
     "raft.tls.authority.file" "/etc/braid/cluster-authority.pem" }}
+{{- /* A scraper that follows the pods' annotations cannot send a password, so it gets pseudonyms instead of names. */}}
+{{- if .Values.monitoring.podMonitor }}{{ $_ := set $keys "metrics.password.file" "/etc/braid/metrics.password" }}{{ end }}
 {{- /* This ConfigMap takes precedence, so it omits the keys that the user sets. */}}
 {{- range keys .Values.config }}{{ $_ := unset $keys . }}{{ end -}}
 # Enables TLS on all connections and client authentication for a new cluster. First create the secret: see docs/guides/deploy.md.

@@ -241,7 +241,7 @@ public final class BraidNode implements AutoCloseable {
     private void run() throws NodeStartException, LogDirectoryException, IOException, InterruptedException {
         StartChecks.beforeStart(config);
         CertificateFiles certificates = opened(new CertificateFiles(runtime, CertificateFiles.INTERVAL));
-        NodeSecurity security = NodeSecurity.of(config, certificates);
+        NodeSecurity security = NodeSecurity.of(config, certificates, runtime.random());
         certificates.warnDaily();
         NodeMetrics metrics = opened(new NodeMetrics(runtime));
         CertificateExpiry expiry = certificates.expiry();

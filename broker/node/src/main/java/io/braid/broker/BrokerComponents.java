@@ -39,6 +39,7 @@ import io.braid.broker.metrics.Metric;
 import io.braid.broker.metrics.TelemetryMetrics;
 import io.braid.broker.mirror.Mirroring;
 import io.braid.broker.mirror.source.EncryptedLogins;
+import io.braid.broker.mirror.source.LinkKey;
 import io.braid.broker.mirror.source.PermittedLogins;
 import io.braid.broker.move.CarriedState;
 import io.braid.broker.produce.codec.BatchDecompressor;
@@ -274,7 +275,7 @@ record BrokerComponents(
             throws IOException {
         PermittedLogins linkLogins = new EncryptedLogins(
                 PermittedLogins.inFiles(node.values().get(LinkLoginKeys.FILES)),
-                node.values().get(LinkLoginKeys.SECRET),
+                LinkKey.of(node.config()),
                 node.runtime().random());
         Mirroring mirroring = list.add(new Mirroring(
                 new Mirroring.Node(

@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.authentication.InitialUsers;
 import io.braid.broker.config.Listener;
 import io.braid.broker.config.ListenerConfig;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /**
  * The TLS and authentication settings of a node's listeners. Thread-safe.
@@ -62,7 +64,7 @@ record NodeSecurity(
      * @param files reloads certificates when they change
      * @throws IOException with a one-line message about the first unusable certificate
      */
-    static NodeSecurity of(NodeConfig config, CertificateFiles files) throws IOException {
+    static NodeSecurity of(NodeConfig config, CertificateFiles files, RandomGenerator random) throws IOException {
         List<ListenerSecurity> clients = new ArrayList<>();
         if (config.node().isBroker()) {
             for (Listener listener : config.listeners().clients()) {
@@ -76,8 +78,19 @@ record NodeSecurity(
                 clients,
                 of(ListenerConfig.ofAdmin(config.values()), files),
                 streams.isPresent() ? of(streams.get(), files) : ListenerSecurity.NONE,
-                MetricsLogin.read(config.get(NodeKeys.METRICS_PASSWORD_FILE)),
+                MetricsLogin.read(
+                        config.get(NodeKeys.METRICS_PASSWORD_FILE),
+                        HttpInterface.names(config),
+                        isSecured(config),
+                        random),
                 InitialUsers.read(config.get(SaslKeys.INITIAL_USERS), config.get(SaslKeys.INITIAL_USERS_INLINE)));
+    }
+
+    private static boolean isSecured(NodeConfig config) {
+        return AccessConfig.of(config.values()).enabled()
+                || config.listeners().clients().stream()
+                        .allMatch(listener ->
+                                ListenerConfig.of(config.values(), listener).hasSasl());
     }
 
     private static ListenerSecurity of(ListenerConfig listener, CertificateFiles files) throws IOException {

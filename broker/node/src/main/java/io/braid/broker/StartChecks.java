@@ -34,7 +34,7 @@ public final class StartChecks {
     public static void run(NodeConfig config) throws NodeStartException {
         beforeStart(config);
         try (CertificateFiles files = new CertificateFiles(NodeRuntime.SYSTEM, CertificateFiles.INTERVAL)) {
-            var unused = NodeSecurity.of(config, files);
+            var unused = NodeSecurity.of(config, files, NodeRuntime.SYSTEM.random());
             for (Path directory : config.logDirectories()) {
                 requireWritable(directory);
                 MetaProperties.open(directory, config.node().nodeId());

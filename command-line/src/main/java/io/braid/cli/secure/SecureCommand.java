@@ -43,6 +43,7 @@ public final class SecureCommand extends ConsoleCommand {
     private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
     private static final String METRICS_PASSWORD = "metrics.password";
+    private static final String MIRROR_KEY = "mirror.key";
 
     @Parameters(
             paramLabel = "HOST",
@@ -94,8 +95,10 @@ public final class SecureCommand extends ConsoleCommand {
         if (fresh) {
             createAdministrator(clients.identity());
         }
-        if (!Files.exists(directory.resolve(METRICS_PASSWORD))) {
-            SecretFile.write(directory.resolve(METRICS_PASSWORD), SecretFile.newPassword());
+        for (String secret : List.of(METRICS_PASSWORD, MIRROR_KEY)) {
+            if (!Files.exists(directory.resolve(secret))) {
+                SecretFile.write(directory.resolve(secret), SecretFile.newPassword());
+            }
         }
         for (int i = 0; i < hosts.size(); i++) {
             createNodeFiles(i + 1, hosts.get(i), clients, cluster);
@@ -175,7 +178,7 @@ public final class SecureCommand extends ConsoleCommand {
         Files.writeString(own.resolve("node.pem"), forNodes.certificatePem());
         Files.writeString(
                 own.resolve("cluster-authority.pem"), cluster.identity().certificatePem());
-        for (String shared : List.of("users.properties", METRICS_PASSWORD)) {
+        for (String shared : List.of("users.properties", "authority.pem", METRICS_PASSWORD, MIRROR_KEY)) {
             SecretFile.write(own.resolve(shared), Files.readString(directory.resolve(shared)));
         }
         Path configuration = own.resolve("node.properties");
@@ -232,6 +235,7 @@ public final class SecureCommand extends ConsoleCommand {
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
                 super.users=User:admin
                 metrics.password.file=%3$s/metrics.password
+                mirror.secret.key.file=%3$s/mirror.key
                 ssl.keystore.type=PEM
                 ssl.keystore.location=%3$s/clients.pem
                 cluster.tls.key.file=%3$s/node.key

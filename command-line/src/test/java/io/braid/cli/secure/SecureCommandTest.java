@@ -97,6 +97,7 @@ class SecureCommandTest {
         Path node = made().resolve("a.example");
         List<Path> kept = List.of(
                 node.resolve("metrics.password"),
+                node.resolve("mirror.key"),
                 made().resolve("authority.pem"),
                 made().resolve("client.properties"),
                 node.resolve("node.properties"));

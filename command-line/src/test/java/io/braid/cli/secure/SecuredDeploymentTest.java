@@ -67,6 +67,11 @@ class SecuredDeploymentTest {
             assertThat(web.asAdministrator("/v1/topics/t")).isEqualTo(200);
             assertThat(web.asStranger("/v1/topics/t")).isEqualTo(401);
             assertThat(web.withoutTls("/readyz")).isEqualTo(200);
+            String password = Files.readString(own.resolve("metrics.password"));
+            assertThat(web.as("metrics", password, "/metrics")).isEqualTo(200);
+            // The scrapers of the plain manifests have no password, and get pseudonyms.
+            assertThat(web.withoutTls("/metrics")).isEqualTo(file.contains("compose") ? 401 : 200);
+            assertThat(Path.of(settings.get("mirror.secret.key.file"))).isNotEmptyFile();
         }
     }
 

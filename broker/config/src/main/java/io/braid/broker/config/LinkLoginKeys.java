@@ -16,7 +16,12 @@ public final class LinkLoginKeys {
             "mirror.secret.key",
             ConfigType.secret(),
             "A long random string with which brokers encrypt the credentials of mirror links. It must be the same on all"
-                    + " brokers. If it is empty, the metadata and restore points contain the credentials in plaintext.");
+                    + " brokers. Without a key, a standalone node generates one, and a cluster rejects a link with a password or private key.");
+
+    public static final ConfigKey<String> SECRET_FILE = key(
+            "mirror.secret.key.file",
+            ConfigType.text(),
+            "A file with the value of mirror.secret.key, which applies if that key is empty. `braid secure` generates one.");
 
     private LinkLoginKeys() {}
 }

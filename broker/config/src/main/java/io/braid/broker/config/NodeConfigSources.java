@@ -212,6 +212,9 @@ public final class NodeConfigSources {
                     warnings.add("event=peer_listener_open reason=\"" + unmet.message() + "\"");
                 }
             }
+            if (PeerSecurity.unmet(node).isEmpty() && !Fallbacks.holdsData(config)) {
+                PeerSecurity.gap(node).ifPresent(found::add);
+            }
             if (found.isEmpty()) {
                 return config;
             }

@@ -82,7 +82,7 @@ public final class NodeKeys {
             "metrics.password.file",
             ConfigType.text(),
             "A file with the password, of at least 16 characters, that /metrics requires from the user `metrics`."
-                    + " If empty, metrics are public.");
+                    + " If empty, metrics are public, and a node with SASL or ACLs replaces the names in them with pseudonyms.");
     public static final ConfigKey<List<String>> HTTP_HOST_NAMES = key(
             "http.host.names",
             listOf("a list of host names", true, checked(name -> name.matches("[A-Za-z0-9_.-]+"))),

@@ -96,12 +96,25 @@ public final class PeerSecurity {
      */
     public static boolean hasGap(ConfigValues values) {
         RawSettings node = new RawSettings(values.given());
+        return gap(node).isPresent()
+                || (!node.get(TlsKeys.ALLOW_PLAINTEXT) && !unmet(node).isEmpty());
+    }
+
+    /** Returns the problem of a secured node whose peer listeners give other machines full access. */
+    static Optional<ConfigProblem> gap(RawSettings node) {
         boolean hasKey = !node.get(TlsKeys.KEY).isEmpty();
         boolean open = isRaftOpen(node)
                 || (!hasKey && ((isBrokerRemote(node) && !protectsBrokers(node)) || areControllersRemote(node)));
         boolean secured = hasKey || (!node.isForKafka() && !node.restrictions().isEmpty());
-        return !node.get(TlsKeys.ALLOW_PLAINTEXT)
-                && ((secured && open) || !unmet(node).isEmpty());
+        if (!secured || !open || node.get(TlsKeys.ALLOW_PLAINTEXT)) {
+            return Optional.empty();
+        }
+        return Optional.of(new ConfigProblem(
+                (hasKey ? QuorumKeys.RAFT_TLS_KEY : TlsKeys.KEY).name(),
+                "",
+                "the node is secured, but its connections to other nodes have no TLS and grant full access; set"
+                        + " cluster.tls.* and raft.tls.*, as braid secure does, or set " + TlsKeys.ALLOW_PLAINTEXT
+                        + "=true if no client can reach controller.listener, raft.listener and inter.broker.listener"));
     }
 
     /** Returns whether the node has run before, or is set up to join a cluster that an earlier release left in plaintext. */

@@ -38,7 +38,7 @@ public final class TlsKeys {
             "cluster.allow.plaintext",
             ConfigType.bool(),
             "false",
-            "Whether a secured node may use plaintext between nodes without a health warning. Set it only if no client can reach"
+            "Whether a secured node may use plaintext between nodes. Set it only if no client can reach"
                     + " controller.listener, raft.listener and inter.broker.listener, because they grant full access.");
 
     public static final List<ConfigKey<String>> FILES = List.of(KEY, CERTIFICATE, AUTHORITY);

@@ -79,7 +79,7 @@ class NodeConfigSourcesTest {
     void securedClusterStillReachesItsPeers() throws Exception {
         NodeConfig.Listeners listeners = inImage(
                         "listeners=SASL_PLAINTEXT://a:9092 controller.quorum.voters=1@a:9093,2@b:9093 inter.broker.listener=a:9095",
-                        "")
+                        "BRAID_CLUSTER_ALLOW_PLAINTEXT=true")
                 .parse()
                 .listeners();
 
@@ -156,9 +156,16 @@ class NodeConfigSourcesTest {
         "listeners=SASL_SSL://a:9092 inter.broker.listener=a:9095, true",
         "listeners=SASL_SSL://a:9092 inter.broker.listener=a:9095 cluster.allow.plaintext=true, false",
         "listeners=SASL_SSL://a:9092, false",
+        "listeners=SASL_SSL://a:9092 controller.quorum.voters=1@a:9093, true",
+        "listeners=SASL_SSL://a:9092 controller.quorum.voters=1@a:9093 cluster.tls.key.file=k cluster.tls.certificate.file=c cluster.tls.authority.file=a, true",
         "listeners=PLAINTEXT://a:9092 inter.broker.listener=a:9095, false"
     })
-    void plaintextBetweenSecuredNodesIsAGapUnlessAccepted(String file, boolean gap) throws Exception {
+    void onlyAnExistingSecuredNodeStartsWithOpenPeerPortsUnlessAccepted(String file, boolean gap) throws Exception {
+        if (gap) {
+            assertThatThrownBy(() -> inImage(file, "").parse())
+                    .hasMessageContainingAll("tls.key.file", "cluster.allow.plaintext=true");
+            Files.createFile(directory.resolve("meta.properties"));
+        }
         assertThat(PeerSecurity.hasGap(inImage(file, "").parse().values())).isEqualTo(gap);
     }
 

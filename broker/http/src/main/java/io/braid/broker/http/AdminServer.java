@@ -263,7 +263,7 @@ public final class AdminServer implements AutoCloseable {
             LOG.warn("event=scrape-failed reason=\"{}\"", e.toString());
             return Response.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "cannot collect the metrics: " + e);
         }
-        return Response.metrics(body.toString());
+        return Response.metrics(login.redact(body.toString()));
     }
 
     /** Closes the listener and its connections immediately. */

@@ -1,7 +1,10 @@
 package io.braid.broker.http;
 
+import java.util.HexFormat;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TextFile;
+import io.braid.broker.http.api.CrossSiteCheck;
+import io.braid.broker.http.api.HttpError;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -9,15 +12,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /**
  * Authenticates scrapes. The password is independent of the cluster's users, so monitoring also works on controllers
  * and on nodes that have no metadata yet. Immutable.
  */
 public final class MetricsLogin {
-    /** Accepts every scrape. */
-    public static final MetricsLogin NONE = new MetricsLogin("");
+    /** Requires no password, and hides no names. */
+    public static final MetricsLogin NONE = new MetricsLogin("", List.of(), "");
 
     private static final String USER = "metrics";
     private static final String BASIC = "Basic ";
@@ -25,16 +32,34 @@ public final class MetricsLogin {
     /** Failed attempts are not delayed, so the password must resist guessing. */
     private static final int MIN_PASSWORD_LENGTH = 16;
 
-    private final byte[] credentials;
+    private static final Pattern NAME =
+            Pattern.compile("(?<=[{,])(group|topic|link|holder)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
-    private MetricsLogin(String credentials) {
+    /** Browsers send at least one of these headers, and a page cannot remove Accept-Language. Scrapers send none. */
+    private static final List<String> BROWSER_HEADERS =
+            List.of("accept-language", "sec-fetch-site", "origin", "referer");
+
+    private final byte[] credentials;
+    private final CrossSiteCheck sites;
+    private final String salt;
+
+    private MetricsLogin(String credentials, List<String> hostNames, String salt) {
+        this.sites = new CrossSiteCheck(hostNames);
+        this.salt = salt;
         this.credentials = Base64.getEncoder().encode(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Reads the password from a file, or returns {@link #NONE} if the file name is empty. */
-    public static MetricsLogin read(String file) throws IOException {
+    /**
+     * Reads the password from a file.
+     *
+     * @param file empty to require no password
+     * @param hostNames the host names of this node
+     * @param secured whether scrapes without a password must not see the names of users, groups, topics and links
+     */
+    public static MetricsLogin read(String file, List<String> hostNames, boolean secured, RandomGenerator random)
+            throws IOException {
         if (file.isEmpty()) {
-            return NONE;
+            return new MetricsLogin("", hostNames, secured ? Long.toHexString(random.nextLong()) : "");
         }
         String password;
         try {
@@ -46,13 +71,37 @@ public final class MetricsLogin {
             throw new IOException("the password in " + file + " (" + NodeKeys.METRICS_PASSWORD_FILE.name()
                     + ") is too short; use at least " + MIN_PASSWORD_LENGTH + " random characters");
         }
-        return new MetricsLogin(USER + ":" + password);
+        return new MetricsLogin(USER + ":" + password, hostNames, "");
+    }
+
+    /** Replaces the names with pseudonyms if this node is secured and has no password, so that alerts still work. */
+    String redact(String metrics) {
+        return salt.isEmpty()
+                ? metrics
+                : NAME.matcher(metrics).replaceAll(label -> "$1=\"" + pseudonym(label.group(2)) + "\"");
+    }
+
+    private String pseudonym(String name) {
+        UUID digest = UUID.nameUUIDFromBytes((salt + name).getBytes(StandardCharsets.UTF_8));
+        return "hidden-" + HexFormat.of().toHexDigits(digest.getLeastSignificantBits());
+    }
+
+    /** Prevents DNS rebinding. Scrapers are exempt, because service discovery uses names that the node does not know. */
+    private Optional<Response> hostRejection(Request request) {
+        try {
+            if (BROWSER_HEADERS.stream().anyMatch(name -> request.header(name).isPresent())) {
+                sites.checkHost(request);
+            }
+            return Optional.empty();
+        } catch (HttpError e) {
+            return Optional.of(e.toResponse());
+        }
     }
 
     /** Returns the response that rejects a scrape, or empty if the scrape may be served. */
     Optional<Response> rejection(Request request) {
         if (credentials.length == 0) {
-            return Optional.empty();
+            return hostRejection(request);
         }
         if (!request.peer().encrypted()
                 && !request.peer().address().getAddress().isLoopbackAddress()) {

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -64,6 +65,44 @@ class AdminServerTest {
                                 .method(method, HttpRequest.BodyPublishers.noBody())
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void metricsGiveNoNamesToOtherSitesOrToStrangersOfASecuredNode() throws Exception {
+        String metrics =
+                "a{group=\"x\\\"ann\",topic=\"ann\"} 1\nb{holder=\"ann\",quota=\"rate\"} 2\nc{link=\"ann\"} 3\n";
+        for (boolean secured : List.of(false, true)) {
+            try (AdminServer server = AdminServer.start(
+                    NodeRuntime.SYSTEM,
+                    ANY_PORT,
+                    w -> w.write(metrics),
+                    MetricsLogin.read("", List.of("node.test"), secured, new Random(1)),
+                    Optional::empty,
+                    Optional::empty,
+                    ListenerSecurity.NONE)) {
+                assertThat(scrape(server, "Host: other.test\r\nAccept-Language: en"))
+                        .contains(" 403 ", "OTHER_SITE");
+                assertThat(scrape(server, "Host: node.test\r\nAccept-Language: en"))
+                        .contains(" 200 ");
+                String scraped = scrape(server, "Host: discovered.test");
+                if (secured) {
+                    assertThat(scraped)
+                            .doesNotContain("ann")
+                            .containsPattern("b\\{holder=\"hidden-\\w{16}\",quota=\"rate\"} 2");
+                } else {
+                    assertThat(scraped).endsWith(metrics);
+                }
+            }
+        }
+    }
+
+    private static String scrape(AdminServer server, String headers) throws IOException {
+        try (Socket socket =
+                new Socket(ANY_PORT.getAddress(), server.localAddress().getPort())) {
+            socket.getOutputStream()
+                    .write(("GET /metrics HTTP/1.0\r\n" + headers + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

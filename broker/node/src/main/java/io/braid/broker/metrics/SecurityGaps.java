@@ -51,11 +51,10 @@ public record SecurityGaps(NodeConfig config, Supplier<ClusterImage> image, Long
                                 "finish any upgrade, then set errors.deadletterqueue.topic.name again with braid queues configure"))
                 .toList()));
         issues.addAll(SimilarIssues.first(unencryptedLinks()
-                .map(
-                        link -> Alert.SECURITY_GAP.issue(
-                                "link " + link.name(),
-                                "every node and restore point has the link's credentials in plaintext",
-                                "finish any upgrade, set mirror.secret.key on all brokers, then give new credentials with braid mirror alter"))
+                .map(link -> Alert.SECURITY_GAP.issue(
+                        "link " + link.name(),
+                        "every node and restore point has the link's credentials in plaintext",
+                        "finish any upgrade, then give new credentials with braid mirror alter"))
                 .toList()));
         issues.addAll(SimilarIssues.first(deletedTokenOwners().stream()
                 .map(user -> Alert.SECURITY_GAP.issue(

@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
  * site in {@code Origin}. If the site points its own name at this node (DNS rebinding), that name appears in
  * {@code Host}. Immutable.
  */
-final class CrossSiteCheck {
+public final class CrossSiteCheck {
     private static final String JSON = "application/json";
     private static final Set<String> WITH_BODY = Set.of("POST", "PUT", "PATCH");
 
     private final Set<String> names;
 
     /** @param names the host names of this node, in addition to its IP addresses and localhost */
-    CrossSiteCheck(Collection<String> names) {
+    public CrossSiteCheck(Collection<String> names) {
         this.names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toSet());
     }
 
@@ -42,7 +42,8 @@ final class CrossSiteCheck {
         checkMediaType(request);
     }
 
-    void checkHost(Request request) {
+    /** Throws an {@link HttpError} if the request names a host that is not this node. */
+    public void checkHost(Request request) {
         String host = request.header(HttpHeaderNames.HOST).orElse("");
         if (!host.isEmpty() && !isOurs(nameOf(host))) {
             throw forbidden("unknown Host " + host + ": this node accepts " + String.join(", ", known())

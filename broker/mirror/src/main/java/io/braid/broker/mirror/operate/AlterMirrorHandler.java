@@ -146,8 +146,12 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
             Supplier<Map<String, String>> given,
             Function<MirrorSource, MirrorChange> change) {
         SourceSettings settings;
+        SecretSettings accepted;
         try {
             settings = SourceSettings.of(servers, given.get(), logins);
+            accepted = metadata.image().metadataVersion() >= MetadataVersion.ENCRYPTED_LINKS
+                    ? logins.toStored(settings)
+                    : SecretSettings.of(settings.accepted());
         } catch (IllegalArgumentException e) {
             return rejected(Errors.INVALID_CONFIG, e.getMessage());
         }
@@ -156,9 +160,6 @@ public final class AlterMirrorHandler implements RespondingHandler<AlterMirrorRe
                 : List.of(shortened(
                         "these client settings have no effect on a link: " + String.join(", ", settings.ignored())));
         CompletableFuture<String> probed = probe.clusterId(metadata.runtime(), name, settings);
-        SecretSettings accepted = metadata.image().metadataVersion() >= MetadataVersion.ENCRYPTED_LINKS
-                ? logins.toStored(settings)
-                : SecretSettings.of(settings.accepted());
         return probed.thenCompose(clusterId -> submit(
                         linkId, change.apply(new MirrorSource(settings.toString(), accepted, clusterId)), warnings))
                 .exceptionallyCompose(failure -> probed.isCompletedExceptionally()

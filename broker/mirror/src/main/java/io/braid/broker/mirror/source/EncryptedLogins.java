@@ -29,13 +29,12 @@ public final class EncryptedLogins implements PermittedLogins {
     private static final int TAG_BITS = 128;
 
     private final PermittedLogins permitted;
-    private final String secret;
+    private final LinkKey linkKey;
     private final RandomGenerator random;
 
-    /** @param secret "" to store new credentials in plaintext */
-    public EncryptedLogins(PermittedLogins permitted, String secret, RandomGenerator random) {
+    public EncryptedLogins(PermittedLogins permitted, LinkKey linkKey, RandomGenerator random) {
         this.permitted = permitted;
-        this.secret = secret;
+        this.linkKey = linkKey;
         this.random = random;
     }
 
@@ -46,9 +45,12 @@ public final class EncryptedLogins implements PermittedLogins {
 
     @Override
     public SecretSettings toStored(SourceSettings settings) {
+        if (SecretSettings.of(settings.accepted()).hasPlaintextSecret()) {
+            linkKey.require(random);
+        }
         Map<String, String> stored = new TreeMap<>();
         settings.accepted().forEach((key, value) -> {
-            if (!secret.isEmpty() && (key.startsWith("sasl.") || key.startsWith("ssl.key"))) {
+            if (!linkKey.secret().isEmpty() && (key.startsWith("sasl.") || key.startsWith("ssl.key"))) {
                 stored.put(key + SecretSettings.ENCRYPTED, encrypt(settings + " " + key, value));
             } else {
                 stored.put(key, value);
@@ -102,7 +104,8 @@ public final class EncryptedLogins implements PermittedLogins {
     }
 
     private Cipher cipher(int mode, byte[] startsWithNonce, String context) throws GeneralSecurityException {
-        byte[] key = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(UTF_8));
+        byte[] key =
+                MessageDigest.getInstance("SHA-256").digest(linkKey.secret().getBytes(UTF_8));
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(
                 mode, new SecretKeySpec(key, "AES"), new GCMParameterSpec(TAG_BITS, startsWithNonce, 0, NONCE_BYTES));

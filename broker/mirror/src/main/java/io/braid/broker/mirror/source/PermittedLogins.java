@@ -34,7 +34,7 @@ public interface PermittedLogins {
         return SourceSettings.of(source.bootstrapServers(), reveal(source), this);
     }
 
-    /** Returns the settings in the form that the metadata stores. */
+    /** Returns the settings in the form that the metadata stores, or throws an {@link IllegalArgumentException} that names the fix. */
     default SecretSettings toStored(SourceSettings settings) {
         return SecretSettings.of(settings.accepted());
     }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,7 +98,7 @@ class SourceSettingsTest {
     }
 
     @Test
-    void storedCredentialsNeedTheKeyAndTheOriginalAddress() {
+    void storedCredentialsNeedTheKeyAndTheOriginalAddress(@TempDir Path directory) throws Exception {
         SourceSettings settings = SourceSettings.of(
                 "127.0.0.1:1",
                 Map.of(
@@ -108,7 +109,7 @@ class SourceSettingsTest {
                         "sasl.jaas.config",
                         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"u\" password=\"hunter2\";"),
                 PermittedLogins.NONE);
-        SecretSettings plain = withKey("").toStored(settings);
+        SecretSettings plain = PermittedLogins.NONE.toStored(settings);
         SecretSettings stored = withKey("key").toStored(settings);
         MirrorSource source = new MirrorSource("127.0.0.1:1", stored, "c");
 
@@ -123,9 +124,18 @@ class SourceSettingsTest {
         assertThatThrownBy(() -> withKey("").settingsOf(source)).hasMessageContaining("mirror.secret.key");
         assertThatThrownBy(() -> withKey("key").settingsOf(new MirrorSource("127.0.0.1:2", stored, "c")))
                 .hasMessageContaining("cannot decrypt");
+
+        assertThatThrownBy(() -> withKey("").toStored(settings)).hasMessageContainingAll("no key", "mirror.secret.key");
+        Path file = directory.resolve("key");
+        SecretSettings standalone = new EncryptedLogins(
+                        PermittedLogins.NONE, new LinkKey("", Optional.of(file)), new Random(1))
+                .toStored(settings);
+        assertThat(standalone.hasPlaintextSecret()).isFalse();
+        assertThat(withKey(Files.readString(file)).settingsOf(new MirrorSource("127.0.0.1:1", standalone, "c")))
+                .isEqualTo(settings);
     }
 
     private static PermittedLogins withKey(String secret) {
-        return new EncryptedLogins(PermittedLogins.NONE, secret, new Random(1));
+        return new EncryptedLogins(PermittedLogins.NONE, new LinkKey(secret, Optional.empty()), new Random(1));
     }
 }
