@@ -194,6 +194,9 @@ public final class MetadataVersion {
     /** From this level on, the metadata records the brokers' disks, so that a copy of a stopped cluster is fenced. */
     public static final short KNOWN_DISKS = 17;
 
+    /** From this level on, a partition moves only if all its views allow reordering. */
+    public static final short ORDERED_VIEWS = 17;
+
     /** From this level on, a topic or a rule can set {@code flush}. */
     public static final short TOPIC_FLUSH = 17;
 

@@ -120,15 +120,20 @@ final class PartitionMoves {
 
     private int target(TopicImage topic, Relocation now, MoveStep.Action action) {
         ShardImage home = image.shard(now.home().shardId()).orElseThrow();
+        if ((action instanceof MoveStep.ToReplicas list && list.replicas().equals(home.target()))
+                || (action instanceof MoveStep.ToReplicationFactor count
+                        && count.factor() == home.target().size())) {
+            return home.id();
+        }
+        if (!(action instanceof MoveStep.ToShard named && named.shardId() == home.id())) {
+            requireReordering(topic);
+        }
         if (action instanceof MoveStep.ToReplicas to) {
-            if (to.replicas().equals(home.target())) {
-                return home.id();
-            }
             pools.pinned().check(List.of(to.replicas()), home.replicas());
             return pools.pinned().shardFor(to.replicas());
         }
         if (action instanceof MoveStep.ToReplicationFactor to) {
-            return to.factor() == home.target().size() ? home.id() : sharedShard(topic, now.partition(), to.factor());
+            return sharedShard(topic, now.partition(), to.factor());
         }
         return namedShard(topic, (MoveStep.ToShard) action);
     }
@@ -189,6 +194,10 @@ final class PartitionMoves {
         if (viewed && move.automatic()) {
             put(topic, now.cancelled());
             throw Errors.POLICY_VIOLATION.exception("the automatic move was cancelled because a view covers the topic");
+        }
+        if (orderedViewOf(topic).isPresent()) {
+            put(topic, now.cancelled());
+            requireReordering(topic);
         }
         Relocation switched = now.switched(finish.targetEpoch(), finish.endOffset());
         put(topic, viewed ? switched : switched.withoutViews());
@@ -255,6 +264,24 @@ final class PartitionMoves {
         if (view.isPresent()) {
             throw Errors.POLICY_VIOLATION.exception("view " + view.get().name() + " covers topic " + topic.name());
         }
+    }
+
+    /** A view shows the records before and after a move in different partitions, which consumers read independently. */
+    private void requireReordering(TopicImage topic) {
+        Optional<ViewImage> view = orderedViewOf(topic);
+        if (view.isPresent()) {
+            throw Errors.POLICY_VIOLATION.exception(
+                    "view " + view.get().name() + " could return a moved partition of topic "
+                            + topic.name() + " out of order; move the entire shard with braid shards move, or set "
+                            + ViewImage.REORDERING + "=true for the view");
+        }
+    }
+
+    private Optional<ViewImage> orderedViewOf(TopicImage topic) {
+        return views.stream()
+                .filter(view -> image.metadataVersion() >= MetadataVersion.ORDERED_VIEWS)
+                .filter(view -> view.covers(topic.name()) && !view.allowsReordering())
+                .findFirst();
     }
 
     private Optional<ViewImage> viewOf(TopicImage topic) {

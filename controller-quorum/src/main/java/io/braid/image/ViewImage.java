@@ -2,6 +2,8 @@ package io.braid.image;
 
 /** A topic that stores nothing, but exposes the topics with a prefix. Obtain it from {@link TopicImage#asView}. */
 public record ViewImage(TopicImage topic) {
+    public static final String REORDERING = "view.reordering.enable";
+
     public ViewImage {
         if (!topic.isView()) {
             throw new IllegalArgumentException(topic.name() + " is not a view");
@@ -19,5 +21,10 @@ public record ViewImage(TopicImage topic) {
 
     public boolean covers(String topicName) {
         return topicName.startsWith(prefix());
+    }
+
+    /** Returns whether partitions may move although the view can then return their records out of order. */
+    public boolean allowsReordering() {
+        return Boolean.parseBoolean(topic.configs().getOrDefault(REORDERING, "").trim());
     }
 }

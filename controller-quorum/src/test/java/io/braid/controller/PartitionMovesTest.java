@@ -10,6 +10,7 @@ import io.braid.image.MetadataRecord;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.table.PartitionKey;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +99,24 @@ class PartitionMovesTest {
         assertThat(move(finish(), new MoveStep.ToShard(otherShard(), true))).containsOnly(Errors.POLICY_VIOLATION);
         assertThat(relocation().move()).isEmpty();
         assertThat(relocation().home().storedAs()).isZero();
+    }
+
+    @Test
+    void viewThatKeepsTheOrderRejectsMovesAndCancelsARunningOne() {
+        move(new MoveStep.ToShard(otherShard(), false));
+        move(begin());
+        create(newTopic("view", 1, Map.of(TopicImage.VIEW_OF, "t")));
+        int partitions = topic("view").partitionCount();
+
+        assertThat(move(
+                        finish(),
+                        new MoveStep.ToShard(otherShard(), false),
+                        new MoveStep.ToReplicas(List.of(3)),
+                        new MoveStep.ToReplicationFactor(3)))
+                .containsOnly(Errors.POLICY_VIOLATION);
+        assertThat(relocation().move()).isEmpty();
+        assertThat(relocation().home().storedAs()).isZero();
+        assertThat(topic("view").partitionCount()).isEqualTo(partitions);
     }
 
     @Test
@@ -398,7 +417,7 @@ class PartitionMovesTest {
     }
 
     private void createView() {
-        create(newTopic("view", 1, Map.of(TopicImage.VIEW_OF, "t")));
+        create(newTopic("view", 1, Map.of(TopicImage.VIEW_OF, "t", ViewImage.REORDERING, "true")));
     }
 
     private Item create(NewTopic topic) {

@@ -134,9 +134,19 @@ record FetchResponseHandler(
             delays.delay(partition, nowNs);
             return true;
         }
-        failures.put(partition, error.exception("partition " + partition.name + ": " + error.message()));
+        failures.put(partition, error.exception("partition " + partition.name + ": " + describe(error)));
         delays.delay(partition, nowNs);
         return false;
+    }
+
+    /** Explains the errors with which a view reports missed records. */
+    private static String describe(Errors error) {
+        return switch (error) {
+            case POSITION_OUT_OF_RANGE ->
+                "records of the view were deleted before this consumer read them; poll again to continue with the remaining ones";
+            case INVALID_PARTITIONS -> "the view has gained partitions; assign them, and read them from offset 0";
+            default -> error.message();
+        };
     }
 
     private void onOutOfRange(AssignedPartition partition, long nowNs) {

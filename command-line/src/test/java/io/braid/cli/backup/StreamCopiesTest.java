@@ -38,7 +38,7 @@ class StreamCopiesTest {
                 BackupSupport.settings(Files.createDirectory(dir.resolve("store")), "stream.listener", "127.0.0.1:0");
         try (TestNode node = TestNode.start(dir.resolve("source"), settings);
                 Admin admin = node.admin()) {
-            braid(node, "topics create all --config view.of=s.");
+            braid(node, "topics create all --config view.of=s. --config view.reordering.enable=true");
             for (String name : STREAMS) {
                 assertThat(send(node, "PUT", name, "", "Stream-Expires-At", EXPIRY)
                                 .status())

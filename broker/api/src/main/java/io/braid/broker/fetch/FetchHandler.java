@@ -10,7 +10,6 @@ import io.braid.broker.handler.ReadQuota;
 import io.braid.broker.handler.TrafficListener;
 import io.braid.broker.shard.ReaderTrails;
 import io.braid.broker.shard.Shards;
-import io.braid.broker.view.LeaderSnapshots;
 import io.braid.broker.view.SkippedRecords;
 import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
@@ -23,6 +22,8 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -54,7 +55,7 @@ public final class FetchHandler implements ApiHandler {
 
     private final FetchService service;
     private final SessionRejections rejections;
-    private final ViewConsumers viewConsumers;
+    private final Set<ViewConnection> viewConnections = ConcurrentHashMap.newKeySet();
     private final TrafficListener traffic;
     private final Authorizer authorizer;
     private final Function<RequestContext, ReadQuota> quotas;
@@ -92,13 +93,6 @@ public final class FetchHandler implements ApiHandler {
         this.traffic = traffic;
         this.authorizer = authorizer;
         this.quotas = quotas;
-        this.viewConsumers = new ViewConsumers(
-                brokerId,
-                metadata.runtime()::monotonicMs,
-                (view, partition, offset) ->
-                        new LeaderSnapshots(shards, metadata::image).hasRecordsBelow(view, partition, offset, readers),
-                service.skipped());
-        metadata.onImage(viewConsumers::onImage);
     }
 
     /** Returns the number of fetches that are waiting for data. */
@@ -121,8 +115,8 @@ public final class FetchHandler implements ApiHandler {
         return service.skipped();
     }
 
-    ViewConsumers viewConsumers() {
-        return viewConsumers;
+    Set<ViewConnection> viewConnections() {
+        return viewConnections;
     }
 
     public FetchLimits limits() {
@@ -182,13 +176,14 @@ public final class FetchHandler implements ApiHandler {
         final ReaderTrails.Reader consumer;
         final FetchBudget budget;
         final FetchSessions sessions;
-        final ViewConsumers.Connection views = viewConsumers.new Connection();
+        final ViewConnection views;
         final ArrayDeque<RequestContext> fetches = new ArrayDeque<>();
         FetchRound round;
 
         Client(ConnectionState connection, Caller caller) {
             this.eventLoop = connection.eventLoop();
             this.consumer = SkippedRecords.newReader(caller);
+            this.views = new ViewConnection(caller);
             this.budget = service.budget().forConnection(caller.principal());
             this.sessions =
                     new FetchSessions(connection.runtime(), service.limits(), rejections, connection.principal());
@@ -207,7 +202,7 @@ public final class FetchHandler implements ApiHandler {
             client.fetches.clear();
             client.sessions.all().forEach(s -> InterestRemovals.removeAll(s, service.shards()));
             client.sessions.clear();
-            client.views.close();
+            viewConnections.remove(client.views);
         });
         return client;
     }
@@ -229,6 +224,9 @@ public final class FetchHandler implements ApiHandler {
             }
             run(client, ctx, session, newId != FetchSession.NO_SESSION, true);
             return;
+        }
+        if (client.views.takeNeedsFullFetch()) {
+            end(client, id);
         }
         FetchSession session = client.sessions.get(id);
         if (session == null) {
@@ -316,9 +314,9 @@ public final class FetchHandler implements ApiHandler {
                 quotas.apply(ctx),
                 found -> {
                     for (FetchPartition p : found) {
-                        if (p.source() instanceof ViewSource) {
-                            client.views.onFetched(
-                                    service.image(), p.topicId(), p.key().partition(), p.fetchOffset(), caller);
+                        if (p.source() instanceof ViewSource && !caller.isHttp()) {
+                            viewConnections.add(client.views);
+                            client.views.onFetched(service.image(), p);
                         }
                     }
                     client.round = null;

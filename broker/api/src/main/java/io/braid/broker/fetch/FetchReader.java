@@ -1,6 +1,7 @@
 package io.braid.broker.fetch;
 
 import io.braid.broker.shard.ResolvedPartition;
+import io.braid.broker.view.OvertakenException;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ReadableRecords;
@@ -208,6 +209,11 @@ final class FetchReader {
     private static void fail(FetchPartition p, Throwable e) {
         if (e instanceof StoreException || e instanceof NotCachedException) {
             p.onStoreFailed(); // the cache logs the cause
+            return;
+        }
+        if (e instanceof OvertakenException) {
+            // OFFSET_OUT_OF_RANGE would make the client reset its position, and skip or repeat other topics' records.
+            p.fail(Errors.POSITION_OUT_OF_RANGE);
             return;
         }
         if (e instanceof CorruptBatchException) {

@@ -8,21 +8,31 @@ import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.peer.ViewReadersRequest;
 import io.braid.broker.peer.ViewReadersResponse;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.view.SkippedRecords;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.page.GroupMember;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 
-/** Collects the readers of a view from all brokers, for {@link ViewConsumers}. Thread-safe and non-blocking. */
+/**
+ * Finds the consumers that would miss the added partitions of a view, because no group assigns partitions to them. A fetch
+ * does not name its group, so all coordinators list the members of the groups that subscribe to the view. Thread-safe and non-blocking.
+ */
 public final class ViewReaders implements Component {
     private static final long POLL_MS = 2_000;
+    private static final int MAX_VIEWS_PER_POLL = 8;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Queries the groups that this broker coordinates. */
@@ -34,15 +44,17 @@ public final class ViewReaders implements Component {
     private final int brokerId;
     private final MetadataSource metadata;
     private final PeerCalls peers;
-    private final ViewConsumers consumers;
+    private final Set<ViewConnection> connections;
+    private final SkippedRecords skipped;
     private final Groups groups;
-    private volatile CompletableFuture<?> storing = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> checking = CompletableFuture.completedFuture(null);
 
     public ViewReaders(int brokerId, MetadataSource metadata, PeerCalls peers, FetchHandler fetch, Groups groups) {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.peers = peers;
-        this.consumers = fetch.viewConsumers();
+        this.connections = fetch.viewConnections();
+        this.skipped = fetch.skipped();
         this.groups = groups;
     }
 
@@ -57,55 +69,69 @@ public final class ViewReaders implements Component {
     }
 
     private void poll() {
-        consumers.poll(this::collect);
-        if (storing.isDone()) {
-            consumers.toStore().ifPresent(command -> storing = metadata.submit(command));
+        ClusterImage image = metadata.image();
+        if (!checking.isDone() || image.metadataVersion() < MetadataVersion.VIEW_READERS) {
+            return;
         }
+        Map<TopicImage, List<ViewConnection>> grown = new HashMap<>();
+        for (ViewConnection connection : connections) {
+            connection.forEachGrown(image, view -> grown.computeIfAbsent(view, any -> new ArrayList<>())
+                    .add(connection));
+        }
+        checking = CompletableFuture.allOf(grown.entrySet().stream()
+                .limit(MAX_VIEWS_PER_POLL)
+                .map(one -> members(one.getKey(), image)
+                        .thenAccept(members -> check(one.getKey(), one.getValue(), members)))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void check(TopicImage view, List<ViewConnection> readers, Set<String> members) {
+        for (ViewConnection reader : readers) {
+            boolean member = members.contains(
+                    consumerOf(reader.caller().clientHost(), reader.caller().clientId()));
+            reader.onChecked(view, member);
+            if (!member) {
+                skipped.report(
+                        SkippedRecords.Cause.ADDED_PARTITIONS,
+                        "view=" + view.name() + " client_id="
+                                + SkippedRecords.applicationOf(reader.caller().clientId()));
+            }
+        }
+    }
+
+    /** Names a consumer in the form that brokers exchange. */
+    private static String consumerOf(String host, String clientId) {
+        return SkippedRecords.applicationOf(clientId) + "@"
+                + UUID.nameUUIDFromBytes((host + " " + clientId).getBytes(StandardCharsets.UTF_8));
     }
 
     private CompletableFuture<ViewReadersResponse> local(ViewReadersRequest request) {
-        Map<String, Integer> readers = consumers.readersOf(request.viewId());
-        Map<String, Integer> connections = consumers.connectionsOf(request.viewId());
         return groups.subscribedClients(request.viewId(), request.name())
-                .thenApply(clients -> new ViewReadersResponse(
-                        true,
-                        readers,
-                        clients.stream()
-                                .map(member -> ViewConsumers.consumerOf(member.host(), member.client()))
-                                .toList(),
-                        connections))
-                .exceptionally(failure -> new ViewReadersResponse(false, readers, List.of(), connections));
+                .thenApply(members -> members.stream()
+                        .map(member -> consumerOf(member.host(), member.client()))
+                        .toList())
+                .handle((members, failure) -> new ViewReadersResponse(
+                        failure == null, Map.of(), failure == null ? members : List.of(), Map.of()));
     }
 
-    private CompletableFuture<ViewReadersResponse> collect(TopicImage view) {
-        ClusterImage image = metadata.image();
+    /** Fails while a coordinator is unavailable, so that a later poll repeats the check. */
+    private CompletableFuture<Set<String>> members(TopicImage view, ClusterImage image) {
         ViewReadersRequest request = new ViewReadersRequest(view.id(), view.name());
-        CompletableFuture<ViewReadersResponse> all = local(request);
-        if (image.metadataVersion() < MetadataVersion.VIEW_READERS) {
-            return all;
-        }
+        Set<String> members = ConcurrentHashMap.newKeySet();
+        List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int broker : image.runningBrokerIds()) {
-            if (broker != brokerId) {
-                all = all.thenCombine(
-                        peers.send(broker, ReplicationApis.VIEW_READERS, request, TIMEOUT)
-                                .thenApply(ViewReadersResponse.class::cast)
-                                .exceptionally(
-                                        failure -> new ViewReadersResponse(false, Map.of(), List.of(), Map.of())),
-                        ViewReaders::merge);
-            }
+            CompletableFuture<ViewReadersResponse> call = broker == brokerId
+                    ? local(request)
+                    : peers.send(broker, ReplicationApis.VIEW_READERS, request, TIMEOUT)
+                            .thenApply(ViewReadersResponse.class::cast);
+            calls.add(call.thenAccept(response -> {
+                if (!response.complete()) {
+                    throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+                }
+                members.addAll(response.members());
+            }));
         }
-        return all;
-    }
-
-    static ViewReadersResponse merge(ViewReadersResponse a, ViewReadersResponse b) {
-        Map<String, Integer> readers = new HashMap<>(a.readers());
-        b.readers().forEach((application, partitions) -> readers.merge(application, partitions, Math::min));
-        Map<String, Integer> connections = new HashMap<>(a.connections());
-        b.connections().forEach((consumer, count) -> connections.merge(consumer, count, Math::max));
-        return new ViewReadersResponse(
-                a.complete() && b.complete(),
-                readers,
-                Stream.concat(a.members().stream(), b.members().stream()).toList(),
-                connections);
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> members);
     }
 }

@@ -59,9 +59,10 @@ record ViewSource(ViewReader reader) implements FetchSource {
         return Math.min(p.snapshot().highWatermark(), Math.max(p.endOffset(), p.fetchOffset()));
     }
 
+    /** Exceeds the fetch offset to notify the HTTP API of deleted records, as the log start offset of a topic does. */
     @Override
     public long logStartOffset(FetchPartition p) {
-        return ViewedLog.START_OFFSET;
+        return reader.isOvertaken() ? p.fetchOffset() + 1 : ViewedLog.START_OFFSET;
     }
 
     @Override

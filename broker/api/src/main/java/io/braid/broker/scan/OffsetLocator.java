@@ -103,7 +103,9 @@ final class OffsetLocator {
                 .log()
                 .marks()
                 .trails()
-                .onLookup(caller, positions.get(positions.size() - 1).offset());
+                .onLookup(
+                        SkippedRecords.newReader(caller),
+                        positions.get(positions.size() - 1).offset());
     }
 
     /** @param given null if the request has no offset for the partition */

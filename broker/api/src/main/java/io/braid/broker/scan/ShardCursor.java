@@ -86,25 +86,17 @@ final class ShardCursor {
         if (scan == null || position.offset() >= scan.expiryStamp() || scan.error() != Errors.NONE) {
             return;
         }
+        ReaderTrails trails = scan.committed().log().marks().trails();
+        ReaderTrails.Reader reader = selection.reader();
+        long from = chosen ? 0 : position.offset();
         long next = scan.next().offset();
-        ReaderTrails.Loss loss = scan.committed()
-                .log()
-                .marks()
-                .trails()
-                .onRead(
-                        selection.reader(),
-                        selection.expiryKey(),
-                        scan.expiryStamp(),
-                        chosen || position.offset() == 0 ? ReaderTrails.NEW : position.offset(),
-                        next,
-                        next,
-                        nowNs);
-        overtaken = loss == ReaderTrails.Loss.CERTAIN;
-        if (loss != ReaderTrails.Loss.NONE) {
-            skipped.reportOvertaken(
-                    loss,
-                    selection.logField() + " shard=" + watch.shardId() + " client_id="
-                            + selection.reader().application());
+        ReaderTrails.Loss loss = trails.lossAt(reader, selection.expiryKey(), scan.expiryStamp(), from, nowNs);
+        trails.onRead(reader, selection.expiryKey(), scan.expiryStamp(), from == 0 ? next : from, next, nowNs);
+        overtaken = loss != ReaderTrails.Loss.NONE;
+        if (loss == ReaderTrails.Loss.CERTAIN) {
+            skipped.report(
+                    SkippedRecords.Cause.RETENTION,
+                    selection.logField() + " shard=" + watch.shardId() + " client_id=" + reader.application());
         }
     }
 

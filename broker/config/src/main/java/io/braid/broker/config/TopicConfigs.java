@@ -71,12 +71,12 @@ public final class TopicConfigs {
 
     /** Validates the constraints between individually valid settings and returns the problem, if any. */
     public Optional<ConfigProblem> checkTogether(Map<String, String> overrides, DynamicConfigs dynamic) {
-        String records = overrides.get(TopicKeys.VIEW_RECORDS.name());
-        if (records != null && !overrides.containsKey(TopicKeys.VIEW_OF.name())) {
-            return Optional.of(new ConfigProblem(
-                    TopicKeys.VIEW_RECORDS.name(),
-                    records,
-                    "applies only to views and requires " + TopicKeys.VIEW_OF.name()));
+        for (ConfigKey<?> key : TopicKeys.VIEW_KEYS) {
+            String value = overrides.get(key.name());
+            if (value != null && !overrides.containsKey(TopicKeys.VIEW_OF.name())) {
+                return Optional.of(new ConfigProblem(
+                        key.name(), value, "applies only to views and requires " + TopicKeys.VIEW_OF.name()));
+            }
         }
         String partitioner = overrides.get(KeyPartitioner.CONFIG);
         if (KeyPartitioner.named(partitioner) != KeyPartitioner.NONE

@@ -15,6 +15,7 @@ import io.braid.controller.UncleanElections;
 import io.braid.image.RetentionPause;
 import io.braid.image.StreamSettings;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.log.config.FlushMode;
 import io.braid.protocol.keys.KeyPartitioner;
 import java.util.List;
@@ -157,6 +158,12 @@ public final class TopicKeys {
             ViewRecords.WITH_SOURCE.value(),
             "The record format of a view. With `with-source`, each record has headers that identify its"
                     + " source. With `as-stored`, batches are returned as they were sent.");
+    static final ConfigKey<Boolean> VIEW_REORDERING = key(
+            ViewImage.REORDERING,
+            bool(),
+            "false",
+            "Whether single partitions of the view's topics may move to other shards. A lagging consumer of the view can"
+                    + " then receive a moved partition's records out of order.");
 
     public static final ConfigKey<Boolean> DEAD_LETTER_GROUP_ENABLE = key(
             "errors.deadletterqueue.group.enable",
@@ -221,7 +228,7 @@ public final class TopicKeys {
             List.of(STREAM_CONTENT_TYPE, STREAM_TTL_SECONDS, STREAM_HAS_EXPIRY_TIME, STREAM_HAS_INITIAL_APPEND);
 
     /** The keys that apply only to views. DescribeConfigs omits them for other topics. */
-    static final List<ConfigKey<?>> VIEW_KEYS = List.of(VIEW_OF, VIEW_RECORDS);
+    static final List<ConfigKey<?>> VIEW_KEYS = List.of(VIEW_OF, VIEW_RECORDS, VIEW_REORDERING);
 
     /** The keys that DescribeConfigs omits unless they are set, because tools copy the listed keys to Kafka. */
     static final List<ConfigKey<?>> LISTED_IF_SET =

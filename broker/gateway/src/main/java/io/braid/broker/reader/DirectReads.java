@@ -45,7 +45,7 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
         return fetch(Map.of(partition, from), maxBytes).thenCompose(round -> {
             if (!round.pages().isEmpty()) {
                 Page page = round.pages().get(0);
-                return page.overtaken() && !page.atEnd()
+                return page.requested() < page.from() && !page.atEnd()
                         ? read(partition, Position.at(page.from()), maxBytes, deadlineMs, 0)
                                 .thenApply(rest -> rest.requestedAt(from.offset()))
                         : CompletableFuture.completedFuture(page);

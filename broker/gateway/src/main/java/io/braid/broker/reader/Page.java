@@ -174,9 +174,9 @@ public final class Page {
         return next >= end();
     }
 
-    /** Returns whether records at or after the requested offset were deleted. */
+    /** Returns whether records at or after the requested offset were deleted. A view reports that as its log start offset. */
     public boolean overtaken() {
-        return requested < from;
+        return requested < Math.max(from, origin.logStart());
     }
 
     /** Returns whether the requested offset is beyond the end of the log, or follows records that the log has lost. */

@@ -1,6 +1,5 @@
 package io.braid.broker.http;
 
-import java.util.HexFormat;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TextFile;
 import io.braid.broker.http.api.CrossSiteCheck;
@@ -12,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -8,10 +8,6 @@ import io.braid.broker.shard.Shards;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -43,27 +39,6 @@ public record LeaderSnapshots(Shards shards, Supplier<ClusterImage> image) {
         } else {
             partition.takeStored(shard, clientLeaderEpoch, false, null, cold, receiver);
         }
-    }
-
-    /** Returns whether a partition of a view has records below an offset. Fails unless this broker is its settled leader. */
-    public CompletableFuture<Boolean> hasRecordsBelow(Uuid view, int partition, long offset, Executor readers) {
-        List<PartitionSnapshot> taken = new ArrayList<>(1);
-        Batch batch = batch();
-        batch.add(0, view, partition);
-        return batch.forEachSettled(readers, (snapshot, index) -> taken.add(snapshot))
-                .thenApplyAsync(
-                        done -> {
-                            PartitionSnapshot now =
-                                    taken.stream().findAny().orElseThrow(Errors.NOT_LEADER_OR_FOLLOWER::exception);
-                            try {
-                                return ((ViewedLog) now.view().orElseThrow())
-                                                .count(0, Math.min(offset, now.highWatermark()))
-                                        > 0;
-                            } catch (IOException e) {
-                                throw new UncheckedIOException(e);
-                            }
-                        },
-                        readers);
     }
 
     /** Starts an empty batch of lookups. */

@@ -14,8 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts and logs the reads of views and scans that miss records. They get no error, because a client would then reset its
- * position in the entire shard, and also skip or repeat the records of all other partitions. Also counts the
+ * Counts and logs the reads of views and scans that miss records. Also counts the
  * fetches of mirror links that may miss replaced records. Thread-safe.
  */
 public final class SkippedRecords {
@@ -32,8 +31,8 @@ public final class SkippedRecords {
                 "raise the retention or add consumers"),
         OLD_FORMAT("a view omitted records that an early release had stored", "read those topics directly"),
         ADDED_PARTITIONS(
-                "a consumer missed the first records of a partition that was added to its view",
-                "make that consumer read the partition from offset 0"),
+                "a view gained partitions while a consumer that assigns its partitions was reading it",
+                "make that consumer read the added partitions from offset 0"),
         UNVERIFIED(
                 "the broker could not check whether readers of a view or scan have missed records",
                 "check those readers for gaps"),
@@ -74,7 +73,7 @@ public final class SkippedRecords {
 
     /** Returns the identity of a new connection. */
     public static ReaderTrails.Reader newReader(Caller caller) {
-        return new ReaderTrails.Reader(applicationOf(caller.clientId()), caller);
+        return new ReaderTrails.Reader(caller.principal(), applicationOf(caller.clientId()));
     }
 
     /** Reports one read, which {@code fields} describes as key=value pairs. */
@@ -87,15 +86,6 @@ public final class SkippedRecords {
         }
         if (logged.size() < MAX_LINES_PER_MINUTE && logged.add(cause + fields)) {
             LOG.warn("event=records_skipped cause={} {}", cause.label(), fields.replaceAll("\\p{Cntrl}", "?"));
-        }
-    }
-
-    /** Reports a read that has, or may have, passed deleted records. */
-    public void reportOvertaken(ReaderTrails.Loss loss, String fields) {
-        if (loss == ReaderTrails.Loss.CERTAIN) {
-            report(Cause.RETENTION, fields);
-        } else {
-            report(Cause.UNVERIFIED, fields + " reason=may_have_skipped_deleted_records");
         }
     }
 

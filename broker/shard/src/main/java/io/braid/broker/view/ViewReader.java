@@ -59,6 +59,7 @@ public final class ViewReader {
     private int scannedEpoch;
     private boolean unfinished;
     private boolean held;
+    private boolean overtaken;
 
     /** The view's last stable offset, valid while {@link #held}. */
     private long stableEnd;
@@ -126,6 +127,7 @@ public final class ViewReader {
     private void restartAt(long offset) {
         fromOffset = offset;
         scannedTo = offset;
+        overtaken = false;
         unfinished = false;
         held = false;
     }
@@ -133,6 +135,11 @@ public final class ViewReader {
     /** Returns whether more records may follow the scanned range, so that the client should fetch again immediately. */
     public boolean isUnfinished() {
         return unfinished;
+    }
+
+    /** Returns whether records after an HTTP reader's position are deleted. A Kafka client gets an error instead. */
+    public boolean isOvertaken() {
+        return overtaken;
     }
 
     /** Returns whether an open transaction blocks the client from the records after {@link #scannedTo}. */
@@ -176,6 +183,10 @@ public final class ViewReader {
             unfinished = true; // The client fetches again and reads the current log.
             return FetchedRecords.EMPTY;
         }
+        boolean belowMark = skipped != null && offset < expiryStamp;
+        if (belowMark) {
+            checkExpiry(sharedLog, expiryStamp);
+        }
         long gapEnd = Math.min(endOffset, mark(sharedLog).gapEnd(scannedTo));
         if (gapEnd > scannedTo) {
             scannedTo = gapEnd;
@@ -210,8 +221,13 @@ public final class ViewReader {
             } else {
                 packer.skipTo(pass.nextOffset(), behind, epoch);
             }
-            if (skipped != null && offset < expiryStamp) {
-                checkExpiry(sharedLog, expiryStamp, pass.firstFound() < 0 ? behind : pass.firstFound() + 1, behind);
+            if (belowMark) {
+                // The trail of a new reader must not excuse the readers that stopped before the oldest record.
+                long first = offset > 0 ? offset : pass.firstFound() < 0 ? behind : pass.firstFound() + 1;
+                sharedLog
+                        .marks()
+                        .trails()
+                        .onRead(consumer, expiryKey, expiryStamp, Math.min(first, behind), behind, nowNs());
             }
             return packer.finish();
         }
@@ -221,16 +237,19 @@ public final class ViewReader {
         return sharedLog.starts().expiryStamp(expiryKey, offset);
     }
 
-    private void checkExpiry(SharedLogSnapshot sharedLog, long expiryStamp, long first, long next) {
-        ReaderTrails.Loss loss = sharedLog
-                .marks()
-                .trails()
-                .onRead(consumer, expiryKey, expiryStamp, fromOffset, Math.min(first, next), next, nowNs());
-        if (loss != ReaderTrails.Loss.NONE) {
-            skipped.reportOvertaken(
-                    loss,
+    private void checkExpiry(SharedLogSnapshot sharedLog, long expiryStamp) throws OvertakenException {
+        ReaderTrails trails = sharedLog.marks().trails();
+        ReaderTrails.Loss loss = trails.lossAt(consumer, expiryKey, expiryStamp, fromOffset, nowNs());
+        overtaken |= consumer.isHttp() && loss != ReaderTrails.Loss.NONE;
+        if (loss == ReaderTrails.Loss.CERTAIN) {
+            trails.onRead(consumer, expiryKey, expiryStamp, fromOffset, fromOffset, nowNs());
+            skipped.report(
+                    SkippedRecords.Cause.RETENTION,
                     "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset + " client_id="
                             + consumer.application());
+            if (!consumer.isHttp()) {
+                throw new OvertakenException();
+            }
         }
     }
 

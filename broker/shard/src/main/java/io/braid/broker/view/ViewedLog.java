@@ -37,7 +37,7 @@ public final class ViewedLog implements ReadableRecords {
 
     /** Records that a client has looked up an offset, so that it has not lost the records that have already expired. */
     public void onLookup(Caller caller, long offset) {
-        sharedLog.marks().trails().onLookup(caller, offset);
+        sharedLog.marks().trails().onLookup(SkippedRecords.newReader(caller), offset);
     }
 
     /** Returns {@link io.braid.log.retention.ExpiryHistory#stampFrom} for the view. May block. */

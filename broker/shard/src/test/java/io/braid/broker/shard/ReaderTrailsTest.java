@@ -2,114 +2,76 @@ package io.braid.broker.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.access.Caller;
 import io.braid.broker.shard.ReaderTrails.Loss;
 import io.braid.broker.shard.ReaderTrails.Reader;
 import io.braid.protocol.Principal;
-import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ReaderTrailsTest {
     private static final int KEY = 1;
-    private final Reader reader = reader("here", "a");
+    private final Reader reader = reader("a");
     private final ReaderTrails trails = new ReaderTrails();
 
     @Test
-    void httpReaderIsNotExcusedByOneThatHasPassedIt() {
-        assertThat(trails.onRead(reader("here", "http"), KEY, 100, ReaderTrails.NEW, 11, 20, 0))
-                .isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader("here", "http"), KEY, 100, 18, 19, 30, 0))
-                .isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader("here", "http"), KEY, 100, 15, 16, 30, 0))
-                .isEqualTo(Loss.POSSIBLE);
-        assertThat(trails.onRead(reader("here", "http"), KEY, 100, 25, 26, 40, 0))
-                .isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader("here", "http"), KEY, 100, 17, 18, 30, 0))
-                .isEqualTo(Loss.NONE);
+    void newReaderLosesNothingUntilMoreRecordsExpire() {
+        assertThat(loss(reader, 100, 0)).isEqualTo(Loss.NONE);
+        trails.onRead(reader, KEY, 100, 11, 20, 0);
+        trails.onRead(reader, KEY, 100, 20, 30, 0);
+
+        assertThat(loss(reader, 100, 15)).isEqualTo(Loss.NONE);
+        assertThat(loss(reader, 100, 30)).isEqualTo(Loss.NONE);
+        assertThat(loss(reader, 100, 10)).isEqualTo(Loss.CERTAIN);
+        assertThat(loss(reader, 101, 30)).isEqualTo(Loss.CERTAIN);
+        assertThat(trails.lossAt(reader, KEY + 1, 100, 30, 0)).isEqualTo(Loss.CERTAIN);
     }
 
     @Test
-    void expiryBetweenTwoReadersKeepsTheTrailOfTheLeadingOne() {
-        assertThat(trails.onRead(reader, KEY, 100, ReaderTrails.NEW, 11, 80, 0)).isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader, KEY, 101, 20, 31, 40, 0)).isEqualTo(Loss.CERTAIN);
-        assertThat(trails.onRead(reader, KEY, 100, 80, 81, 90, 0)).isEqualTo(Loss.NONE);
-    }
+    void trailCoversOnlyItsApplicationAndShrinksToItsEnd() {
+        trails.onRead(reader, KEY, 100, 11, 20, 0);
 
-    @Test
-    void newReaderLosesNothingUntilTheMarkMoves() {
-        assertThat(trails.onRead(reader, KEY, 100, ReaderTrails.NEW, 11, 20, 0)).isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader, KEY, 100, 20, 21, 30, 0)).isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader, KEY, 100, 15, 16, 30, 0))
-                .as("after a rebalance")
-                .isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader, KEY, 101, 30, 31, 40, 0)).isEqualTo(Loss.CERTAIN);
-        assertThat(trails.onRead(reader, KEY, 101, 40, 41, 50, 0))
-                .as("already reported")
-                .isEqualTo(Loss.NONE);
-    }
-
-    @Test
-    void trailExcusesNeitherEarlierOffsetsNorOtherSelectionsNorLateReturns() {
-        assertThat(trails.onRead(reader, KEY, 100, ReaderTrails.NEW, 11, 20, 0)).isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader, KEY, 100, 5, 11, 20, 0)).isEqualTo(Loss.CERTAIN);
-        assertThat(trails.onRead(reader, KEY + 1, 100, 20, 21, 30, 0)).isEqualTo(Loss.CERTAIN);
-        assertThat(trails.onRead(reader, KEY, 100, 15, 16, 17, ReaderTrails.REWIND_NS))
+        assertThat(loss(reader("a"), 100, 15)).isEqualTo(Loss.POSSIBLE);
+        assertThat(loss(reader("b"), 100, 15)).isEqualTo(Loss.CERTAIN);
+        assertThat(trails.lossAt(reader("a"), KEY, 100, 15, ReaderTrails.REWIND_NS))
                 .isEqualTo(Loss.CERTAIN);
-        assertThat(trails.onRead(reader, KEY, 100, 20, 21, 30, ReaderTrails.REWIND_NS))
-                .as("after a pause")
-                .isEqualTo(Loss.NONE);
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {0, 5})
-    void interruptedReadFromOffsetZeroIsReportedOnce(long reached) {
-        assertThat(trails.onRead(reader, KEY, 100, 0, reached, reached, 0)).isEqualTo(Loss.POSSIBLE);
-        assertThat(trails.onRead(reader, KEY, 100, 0, 11, 20, 0)).isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader, KEY, 100, 20, 21, 30, 0)).isEqualTo(Loss.NONE);
-    }
-
-    @Test
-    void interruptedReadExcusesNeitherAnotherConnectionNorALaterExpiry() {
-        assertThat(trails.onRead(reader, KEY, 100, 0, 0, 0, 0)).isEqualTo(Loss.POSSIBLE);
-        assertThat(trails.onRead(reader("here", "a"), KEY, 100, 0, 11, 20, 0)).isEqualTo(Loss.POSSIBLE);
-        assertThat(trails.onRead(reader, KEY, 101, 0, 11, 20, 0)).isEqualTo(Loss.POSSIBLE);
-    }
-
-    @Test
-    void lookupExcusesAnOffsetUntilTheNextDeletion() {
-        trails.onLookup(caller("here", "a"), 10);
-        trails.onLookup(caller("here", "a"), 50);
-        assertThat(trails.onRead(reader, KEY, 100, 10, 11, 20, 0)).isEqualTo(Loss.NONE);
-        trails.onDeletion();
-        assertThat(trails.onRead(reader, KEY, 100, 50, 51, 60, 0)).isEqualTo(Loss.CERTAIN);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"here, a, NONE", "there, a, POSSIBLE", "here, monitor, POSSIBLE"})
-    void lookupExcusesOneConnectionOfItsOwnClient(String host, String clientId, Loss loss) {
-        trails.onLookup(caller(host, clientId), 10);
-
-        assertThat(trails.onRead(reader, KEY, 100, 10, 11, 20, 0)).isEqualTo(loss);
-        assertThat(trails.onRead(reader, KEY + 1, 100, 10, 11, 20, 0)).isEqualTo(loss);
-        assertThat(trails.onRead(reader("here", "a"), KEY, 100, 10, 11, 20, 0)).isEqualTo(Loss.POSSIBLE);
-    }
-
-    @Test
-    void httpReaderIsNotExcusedByOneOnAnotherHost() {
-        assertThat(trails.onRead(reader("here", "http"), KEY, 100, ReaderTrails.NEW, 11, 20, 0))
-                .isEqualTo(Loss.NONE);
-        assertThat(trails.onRead(reader("there", "http"), KEY, 100, 18, 19, 30, 0))
+        assertThat(trails.lossAt(reader("a"), KEY, 100, 20, ReaderTrails.REWIND_NS))
                 .isEqualTo(Loss.POSSIBLE);
     }
 
-    private static Reader reader(String host, String clientId) {
-        return new Reader(clientId, caller(host, clientId));
+    @Test
+    void runningReaderIsNotExcusedByAnotherConnection() {
+        trails.onRead(reader, KEY, 100, 11, 20, 0);
+        trails.onRead(reader("a"), KEY, 101, 11, 50, 0);
+        assertThat(loss(reader, 101, 20)).isEqualTo(Loss.CERTAIN);
+
+        trails.onRead(reader, KEY, 101, 20, 20, 0);
+        assertThat(loss(reader, 101, 20)).isEqualTo(Loss.NONE);
     }
 
-    private static Caller caller(String host, String clientId) {
-        return new Caller(Principal.ANONYMOUS, "", InetSocketAddress.createUnresolved(host, 1), clientId);
+    @Test
+    void lookupExcusesItsApplicationUntilTheNextDeletion() {
+        trails.onLookup(reader("a"), 15);
+        assertThat(loss(reader, 100, 15)).isEqualTo(Loss.NONE);
+        assertThat(loss(reader("b"), 100, 15)).isEqualTo(Loss.CERTAIN);
+
+        trails.onDeletion();
+        assertThat(loss(reader, 100, 15)).isEqualTo(Loss.CERTAIN);
+    }
+
+    @Test
+    void oldestTrailsAndLookupsAreForgotten() {
+        for (int offset = 1; offset <= 1000; offset++) {
+            trails.onRead(reader("a"), KEY, 5000, offset, offset, 0);
+            trails.onLookup(reader, offset);
+        }
+        assertThat(loss(reader, 5000, 1)).isEqualTo(Loss.CERTAIN);
+        assertThat(loss(reader, 5000, 1000)).isEqualTo(Loss.NONE);
+    }
+
+    private Loss loss(Reader of, long stamp, long offset) {
+        return trails.lossAt(of, KEY, stamp, offset, 0);
+    }
+
+    private static Reader reader(String application) {
+        return new Reader(Principal.ANONYMOUS, application);
     }
 }

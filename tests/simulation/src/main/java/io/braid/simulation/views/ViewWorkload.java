@@ -1,6 +1,7 @@
 package io.braid.simulation.views;
 
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
@@ -23,7 +24,10 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Reads a view of the shared topics with a group and with consumers that seek, and compares it with the topics. */
 public final class ViewWorkload extends Actor implements Workload {
@@ -54,7 +58,7 @@ public final class ViewWorkload extends Actor implements Workload {
 
     @Override
     public void start() throws Exception {
-        cluster.topics.create(VIEW, -1, TopicImage.VIEW_OF + "=" + PREFIX);
+        cluster.topics.create(VIEW, -1, TopicImage.VIEW_OF + "=" + PREFIX, ViewImage.REORDERING + "=true");
         // The group must read later partitions from their start too, although auto.offset.reset is latest.
         world.await("the offsets of " + GROUP, () -> cluster.changes().rewind(GROUP, cluster.topics.partitions(VIEW)));
         expiry.onViewCreated();
@@ -72,12 +76,26 @@ public final class ViewWorkload extends Actor implements Workload {
         while (true) {
             // A rebalance between two polls may rewind the consumer.
             Map<Integer, Long> positions = new HashMap<>();
-            for (var record : consumer.poll(Duration.ofSeconds(1))) {
+            for (var record : poll(consumer, 1000)) {
                 Write write = oracle.onRecord(record, positions).write();
                 checkCommitted(write);
                 received.set(write.id);
             }
             Thread.sleep(200);
+        }
+    }
+
+    /** Continues after the errors with which a view reports missed records. */
+    private ConsumerRecords<String, String> poll(KafkaConsumer<String, String> consumer, long timeoutMs) {
+        try {
+            return consumer.poll(Duration.ofMillis(timeoutMs));
+        } catch (IllegalStateException e) {
+            if (Stream.of(Errors.POSITION_OUT_OF_RANGE, Errors.INVALID_PARTITIONS)
+                    .noneMatch(error -> String.valueOf(e.getMessage()).contains("error code " + error.code()))) {
+                throw e;
+            }
+            world.tally.count("errors about missed records of a view");
+            return ConsumerRecords.empty();
         }
     }
 
@@ -109,7 +127,7 @@ public final class ViewWorkload extends Actor implements Workload {
         consumer.assign(List.of(partition));
         consumer.seek(partition, offset);
         for (int polls = 0; polls < 12; polls++) {
-            for (var record : consumer.poll(Duration.ofMillis(300))) {
+            for (var record : poll(consumer, 300)) {
                 Write write = oracle.onRecord(record, positions).write();
                 if (committed) {
                     checkCommitted(write);

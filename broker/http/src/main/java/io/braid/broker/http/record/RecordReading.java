@@ -15,7 +15,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -152,15 +151,10 @@ final class RecordReading {
     /** Resolves the start offset of each partition, clamped to the available range. */
     static CompletableFuture<Range> range(
             RecordSource source, RecordQuery.Start start, Collection<Integer> partitions) {
-        // A view always starts at 0. A lookup would declare a reader that resumes there to be new, and hide its losses.
-        CompletableFuture<Map<Integer, Long>> logStarts =
-                source.topic().isView() && start.kind() == RecordQuery.StartKind.POSITIONS
-                        ? CompletableFuture.completedFuture(
-                                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> 0L)))
-                        : source.offsets(partitions, RecordSource.EARLIEST);
-        return logStarts.thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
-                .thenCompose(ends -> positions(source, start, starts, ends)
-                        .thenApply(from -> new Range(from, ends, from.equals(starts)))));
+        return source.offsets(partitions, RecordSource.EARLIEST)
+                .thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
+                        .thenCompose(ends -> positions(source, start, starts, ends)
+                                .thenApply(from -> new Range(from, ends, from.equals(starts)))));
     }
 
     private static CompletableFuture<Map<Integer, Long>> positions(
@@ -256,6 +250,9 @@ final class RecordReading {
                 continue;
             }
             RecordSource.check(source.topic(), fetched);
+            if (source.topic().isView() && fetched.logStart() > 0) {
+                warnings = Set.of(ScanWarning.RECORDS_DELETED);
+            }
             scannedBytes += fetched.sizeBytes();
             long from = merge.wanted().getOrDefault(fetched.partition(), Long.MAX_VALUE);
             int partition = fetched.partition();

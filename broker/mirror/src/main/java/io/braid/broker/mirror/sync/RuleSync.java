@@ -5,7 +5,6 @@ import io.braid.broker.config.RuleKeys;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.UnsafeValues;
-import io.braid.broker.config.ViewRecords;
 import io.braid.broker.handler.CommandItems;
 import io.braid.broker.mirror.sync.SyncNote.Kind;
 import io.braid.controller.Command;
@@ -14,7 +13,6 @@ import io.braid.controller.ConfigChange.Operation;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
 import io.braid.image.MirrorLink;
-import io.braid.image.TopicImage;
 import io.braid.image.TopicMirror;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,7 +139,7 @@ final class RuleSync {
         if (!Topic.isValid(prefix + "x") && !Topic.isValid(prefix)) {
             return Optional.of("the prefix is invalid");
         }
-        if (prefix.isEmpty() || key.equals(TopicImage.VIEW_OF) || key.equals(ViewRecords.KEY)) {
+        if (prefix.isEmpty() || key.startsWith("view.")) {
             return Optional.of("a rule cannot have this setting");
         }
         if (SettingRules.enablesTiering(key, value)) {

@@ -8,6 +8,7 @@ import io.braid.broker.config.ViewRecords;
 import io.braid.controller.Limits;
 import io.braid.image.Configs;
 import io.braid.image.TopicImage;
+import io.braid.image.ViewImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class SettingRules {
             TopicKeys.LOCAL_RETENTION_MS.name(),
             TopicKeys.LOCAL_RETENTION_BYTES.name(),
             TopicImage.VIEW_OF,
+            ViewImage.REORDERING,
             ViewRecords.KEY);
 
     /** The key that Kafka 3.6 replaced with separate limits for earlier and later timestamps. */

@@ -89,8 +89,8 @@ class ErasedKeysTest {
     void readersContinueAcrossAMoveAndAnOpenTransaction() throws Exception {
         String topic = "shop.orders";
         create(topic, Map.of("key.index", "true"));
-        admin.createTopics(List.of(
-                        new NewTopic("shop", Optional.empty(), Optional.empty()).configs(Map.of("view.of", "shop."))))
+        admin.createTopics(List.of(new NewTopic("shop", Optional.empty(), Optional.empty())
+                        .configs(Map.of("view.of", "shop.", "view.reordering.enable", "true"))))
                 .all()
                 .get();
         try (var plain = node.producer("linger.ms", "10000");

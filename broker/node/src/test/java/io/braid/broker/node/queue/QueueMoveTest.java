@@ -77,7 +77,8 @@ class QueueMoveTest {
         create(new NewTopic(topic, 1, (short) 2));
         create(new NewTopic(dead, 1, (short) 2).configs(Map.of("errors.deadletterqueue.group.enable", "true")));
         if (view) {
-            create(new NewTopic(name, Optional.empty(), Optional.of((short) 2)).configs(Map.of("view.of", name + ".")));
+            create(new NewTopic(name, Optional.empty(), Optional.of((short) 2))
+                    .configs(Map.of("view.of", name + ".", "view.reordering.enable", "true")));
         }
         configure(name, "share.auto.offset.reset", "earliest");
         configure(name, "share.ordering", "key");

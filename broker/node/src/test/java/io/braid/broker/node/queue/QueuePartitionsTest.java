@@ -128,8 +128,8 @@ class QueuePartitionsTest {
     @Test
     void aPartitionThatAMoveAddsToAViewStartsAtItsFirstRecord() throws Exception {
         create("source.a", 1);
-        admin.createTopics(List.of(
-                        new NewTopic("view", Optional.empty(), Optional.empty()).configs(Map.of("view.of", "source."))))
+        admin.createTopics(List.of(new NewTopic("view", Optional.empty(), Optional.empty())
+                        .configs(Map.of("view.of", "source.", "view.reordering.enable", "true"))))
                 .all()
                 .get();
         write("source.a", "old", 0);

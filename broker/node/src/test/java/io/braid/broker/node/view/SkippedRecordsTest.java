@@ -1,6 +1,7 @@
 package io.braid.broker.node.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.NodeInternals;
@@ -14,15 +15,19 @@ import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanFetchRequest;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ShardPosition;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -30,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The broker reports the readers of views and scans that miss records, and no others. */
+/** The broker notifies and reports the readers of views and scans that miss records, and no others. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SkippedRecordsTest {
@@ -71,9 +76,24 @@ class SkippedRecordsTest {
         expire("mixed.slow");
         expire("mixed.slowest");
 
-        assertThat(read("mixed", past).get("records")).hasSize(2);
+        JsonNode complete = read("mixed", past);
+        assertThat(complete.get("records")).hasSize(2);
         assertThat(reports("retention")).isEqualTo(before);
-        assertThat(read("mixed", behind).get("records")).hasSize(3);
+        JsonNode partial = read("mixed", behind);
+        assertThat(partial.get("records")).hasSize(3);
+        assertThat(partial.findValuesAsText("code")).containsExactly("RECORDS_DELETED");
+        assertThat(read("mixed", "earliest").has("warnings")).isFalse();
+        assertThat(read("mixed", partial.get("cursor").asText()).has("warnings"))
+                .isFalse();
+        var follow = http.request("/v1/topics/mixed/records?from=" + behind, "accept", "text/event-stream")
+                .build();
+        try (var lines =
+                http.client().send(follow, HttpResponse.BodyHandlers.ofLines()).body()) {
+            assertThat(lines.filter(line -> line.contains("RECORDS_DELETED") || line.contains("\"offset\""))
+                            .findFirst())
+                    .get(InstanceOfAssertFactories.STRING)
+                    .contains("RECORDS_DELETED");
+        }
         assertThat(reports("retention")).isEqualTo(before + 1);
     }
 
@@ -215,56 +235,62 @@ class SkippedRecordsTest {
     }
 
     @Test
-    void groupsAreReportedAtOffsetZeroAndDespiteASharedClientId() throws Exception {
-        create("same.a", 1);
-        create("same.kept", 1);
-        createView("same");
-        write("same.kept", "same.kept", "same.a", "same.kept", "same.kept");
-        TopicPartition view = new TopicPartition("same", 0);
-        JsonNode records = read("same", "earliest").get("records");
-        expire("same.a");
-        long before = reports("unverified");
+    void overtakenConsumerGetsOneErrorAndContinuesWithoutAReset() throws Exception {
+        create("told.a", 1);
+        create("told.kept", 1);
+        createView("told");
+        write("told.kept", "told.kept", "told.a", "told.kept", "told.kept");
+        TopicPartition view = new TopicPartition("told", 0);
+        List<Long> offsets = new ArrayList<>();
+        read("told", "earliest")
+                .get("records")
+                .forEach(record -> offsets.add(record.get("offset").asLong()));
+        expire("told.a");
+        long before = reports("retention");
+        List<Long> remaining = List.of(offsets.get(1), offsets.get(3), offsets.get(4));
 
-        consume(view, 0);
-        assertThat(reports("unverified")).isEqualTo(before + 1);
-        consume(view, -1);
-        consume(view, records.get(4).get("offset").asLong());
-        assertThat(reports("unverified")).as("new and current groups").isEqualTo(before + 1);
-        consume(view, records.get(1).get("offset").asLong());
-        assertThat(reports("unverified")).isEqualTo(before + 2);
+        try (var fresh = consumer("fresh", view, 0);
+                var current = consumer("current", view, offsets.get(3))) {
+            assertThat(poll(fresh, 4)).startsWith(offsets.get(0));
+            assertThat(poll(current, 2)).startsWith(offsets.get(3));
+        }
+        try (var rebalanced = consumer("fresh", view, offsets.get(1))) {
+            assertThat(poll(rebalanced, 3)).isEqualTo(remaining);
+        }
+        assertThat(reports("retention")).isEqualTo(before);
+
+        try (var tolerant = consumer("tolerant", view, offsets.get(1))) {
+            assertOvertaken(tolerant);
+            assertThat(poll(tolerant, 3)).isEqualTo(remaining);
+        }
+        try (var crashing = consumer("crashing-1", view, offsets.get(1))) {
+            assertOvertaken(crashing);
+        }
+        try (var restarted = consumer("crashing-2", view, offsets.get(1))) {
+            assertThat(poll(restarted, 3)).isEqualTo(remaining);
+        }
+        assertThat(reports("retention")).isEqualTo(before + 2);
     }
 
-    @Test
-    void lookupsOfOtherClientsExcuseNeitherAGroupNorACursorAtOffsetZero() throws Exception {
-        create("watched.a", 1);
-        create("watched.kept", 1);
-        createView("watched");
-        write("watched.a", "watched.kept");
-        expire("watched.a");
-        TopicPartition view = new TopicPartition("watched", 0);
-        long before = reports("unverified");
-        try (var monitor = node.consumer("client.id", "monitor")) {
-            assertThat(monitor.beginningOffsets(List.of(view))).containsEntry(view, 0L);
-        }
-
-        assertThat(read("watched", "0:0").get("records")).hasSize(1);
-        assertThat(read("watched", "earliest").get("records")).hasSize(1);
-        consume(view, 0);
-
-        assertThat(reports("unverified")).isEqualTo(before + 2);
+    private KafkaConsumer<byte[], byte[]> consumer(String clientId, TopicPartition view, long offset) {
+        var consumer =
+                node.consumer("client.id", clientId, "auto.offset.reset", "latest", "max.partition.fetch.bytes", "1");
+        consumer.assign(List.of(view));
+        consumer.seek(view, offset);
+        return consumer;
     }
 
-    /** Reads as a group that has committed an offset, or none if it is negative. */
-    private void consume(TopicPartition view, long committed) throws Exception {
-        try (var consumer =
-                node.consumer("client.id", "rdkafka", "group.id", "at" + committed, "auto.offset.reset", "earliest")) {
-            if (committed >= 0) {
-                consumer.commitSync(Map.of(view, new OffsetAndMetadata(committed)));
-            }
-            consumer.assign(List.of(view));
-            Waits.await("the group reads")
-                    .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
+    private static void assertOvertaken(KafkaConsumer<byte[], byte[]> consumer) {
+        assertThatThrownBy(() -> consumer.poll(Duration.ofSeconds(60)))
+                .hasMessageContaining("error code " + Errors.POSITION_OUT_OF_RANGE.code());
+    }
+
+    private static List<Long> poll(KafkaConsumer<byte[], byte[]> consumer, int count) {
+        List<Long> offsets = new ArrayList<>();
+        while (offsets.size() < count) {
+            consumer.poll(Duration.ofMillis(20)).forEach(record -> offsets.add(record.offset()));
         }
+        return offsets;
     }
 
     private static ScanFetchResponse.Result scanPattern(RawScanner scanner, ShardPosition from, String regex) {

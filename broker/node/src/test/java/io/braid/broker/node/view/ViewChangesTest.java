@@ -2,11 +2,11 @@ package io.braid.broker.node.view;
 
 import static io.braid.broker.node.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
-import io.braid.broker.node.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +26,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -111,62 +112,40 @@ class ViewChangesTest {
     }
 
     @Test
-    void onlyAConsumerThatSkipsTheRecordsOfAPartitionOnAnotherBrokerIsReported() throws Exception {
+    void onlyAConsumerThatAssignsItsPartitionsGetsAnErrorWhenItsViewGrows() throws Exception {
         cluster.createTopic("grown.a", 1, UNCOMPACTED);
         createView("grown");
         send("grown.a", "k", "before");
         int first = cluster.leader("grown.a");
-        int leader = 3 - first;
-        TestHttpClient http = new TestHttpClient(cluster.node(leader).adminAddress());
-        try (var late = cluster.node(1).consumer("client.id", "late");
-                var complete = cluster.node(1).consumer("client.id", "complete");
-                var member = cluster.node(1).consumer("client.id", "member-1", "group.id", "grown");
-                var exempt = cluster.node(1).consumer("client.id", "member-2")) {
+        TestHttpClient http = new TestHttpClient(cluster.node(first).adminAddress());
+        try (var alone = cluster.node(1).consumer("client.id", "reader-1");
+                var member = cluster.node(1)
+                        .consumer("client.id", "reader-2", "group.id", "grown", "metadata.max.age.ms", "200")) {
             member.subscribe(List.of("grown"));
-            awaitLong("the member reads")
-                    .until(() -> !member.poll(Duration.ofMillis(20)).isEmpty());
-            for (var consumer : List.of(late, complete, exempt)) {
-                consumer.assign(consumer.partitionsFor("grown").stream()
-                        .filter(each -> each.leader().id() == first)
-                        .map(each -> new TopicPartition("grown", each.partition()))
-                        .toList());
+            alone.assign(alone.partitionsFor("grown").stream()
+                    .filter(each -> each.leader().id() == first)
+                    .map(each -> new TopicPartition("grown", each.partition()))
+                    .toList());
+            for (var consumer : List.of(member, alone)) {
                 awaitLong("the consumer reads")
                         .until(() -> !consumer.poll(Duration.ofMillis(20)).isEmpty());
             }
-            create("grown.b", leader);
+            create("grown.b", 3 - first);
             send("grown.b", "k", "added");
-            cluster.awaitLatestMetadata();
-            List<TopicPartition> added =
-                    cluster
-                            .admin()
-                            .describeTopics(List.of("grown"))
-                            .allTopicNames()
-                            .get()
-                            .get("grown")
-                            .partitions()
-                            .stream()
-                            .skip(2)
-                            .map(each -> new TopicPartition("grown", each.partition()))
-                            .toList();
-            complete.assign(added);
-            awaitLong("the consumer reads")
-                    .until(() -> !complete.poll(Duration.ofMillis(20)).isEmpty());
 
-            exempt.assign(added);
-            exempt.seekToEnd(added);
-            added.forEach(exempt::position);
-            send("grown.b", "k", "second");
-            awaitLong("the consumer reads")
-                    .until(() -> !exempt.poll(Duration.ofMillis(20)).isEmpty());
+            awaitLong("the idle consumer fails")
+                    .untilAsserted(() -> assertThatThrownBy(() -> alone.poll(Duration.ofMillis(20)))
+                            .hasMessageContaining("error code " + Errors.INVALID_PARTITIONS.code()));
 
-            late.assign(added);
-            late.seekToEnd(added);
-
-            Waits.await("the consumer is reported").untilAsserted(() -> {
-                assertThat(late.poll(Duration.ofMillis(20))).isEmpty();
-                assertThat(http.get("/metrics").text())
-                        .containsPattern("braid_fetch_incomplete_total\\S*added_partitions\\S* 1");
-            });
+            send("grown.a", "k", "after");
+            awaitLong("the consumer continues")
+                    .until(() -> !alone.poll(Duration.ofMillis(20)).isEmpty());
+            List<String> values = new ArrayList<>();
+            while (!values.containsAll(List.of("added", "after"))) {
+                poll(member, values);
+            }
+            assertThat(http.get("/metrics").text())
+                    .containsPattern("braid_fetch_incomplete_total\\S*added_partitions\\S* 1");
         }
         cluster.admin()
                 .deleteTopics(List.of("grown", "grown.a", "grown.b"))
@@ -268,7 +247,8 @@ class ViewChangesTest {
     }
 
     private static NewTopic view(String name) {
-        return new NewTopic(name, Optional.empty(), Optional.empty()).configs(Map.of("view.of", name + "."));
+        return new NewTopic(name, Optional.empty(), Optional.empty())
+                .configs(Map.of("view.of", name + ".", "view.reordering.enable", "true"));
     }
 
     private void create(String topic, int broker) throws Exception {
