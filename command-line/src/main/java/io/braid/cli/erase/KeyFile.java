@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.List;
@@ -144,6 +145,10 @@ final class KeyFile {
         try (JsonParser in = new JsonFactory().createParser(text)) {
             in.nextToken();
             while (in.nextToken() == JsonToken.VALUE_STRING || in.hasToken(JsonToken.VALUE_NUMBER_INT)) {
+                if (!StandardCharsets.UTF_8.newEncoder().canEncode(in.getText())) {
+                    throw new IllegalArgumentException("key " + (keys.size() + 1)
+                            + " has an unpaired surrogate, such as half an emoji; correct it");
+                }
                 keys.add(in.getText());
             }
             if (!in.hasToken(JsonToken.END_ARRAY) || in.nextToken() != null) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,5 +52,12 @@ class KeyFileTest {
     @ValueSource(strings = {"name,id\nDoe, J,7", "id,id\n1,2", "key\n1", "i\0d\0"})
     void tableWithoutOneClearColumnIsRejected(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> KeyFile.column(text, "id"));
+    }
+
+    @Test
+    void halfAnEmojiIsRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> KeyFile.list("[\"a\", \"\\ud83d\"]"))
+                .withMessageContaining("key 2 has an unpaired surrogate");
     }
 }
