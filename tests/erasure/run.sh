@@ -76,7 +76,7 @@ check_consumers() { # CLUSTER FILE
 write_and_find() {
   nodes east start 3
   nodes west start 1
-  for topic in orders customer.1; do on east topics create $topic --partitions 3 --config key.index=true > /dev/null; done
+  for topic in orders customer.1; do on east topics create $topic --partitions 3 --config key.index=true --config key.partitioner=none > /dev/null; done
   on west mirror create east --from "$(address east)" > /dev/null
   records write "$(address east)" > "$work/in-point"
   eventually hold_point

@@ -3,6 +3,7 @@ package io.braid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
 import io.braid.broker.schema.MockRegistry;
@@ -11,6 +12,7 @@ import io.braid.cli.console.ExitCode;
 import io.braid.cli.console.TestConsole;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.Deserializer;
+import io.braid.client.consumer.HistoryOptions;
 import io.braid.client.consumer.OffsetReset;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -26,9 +28,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -432,6 +436,97 @@ class ProduceAndConsumeTest {
         assertThat(lines("topics describe archive.eu").get(0)).contains("partitions=4");
         assertThat(lines("consume archive.eu elsewhere -o start -e -f %p%v\\n"))
                 .containsExactlyInAnyOrder("0a", "0a", "2b", "2b");
+    }
+
+    @Test
+    void oldRecordsAreLoadedOnlyIfTheyAreKept() {
+        lines("topics create ledger.eu --config retention.ms=-1");
+        String old = "{'topic':'ledger.eu','timestamp':1000,'value':'old'}";
+        load("", old);
+
+        load("--replace-prefix ledger.=kept. --repartition", old);
+        Run stopped = run(("{'value':'new'}\n" + old).replace('\'', '"'), "produce week --from-json");
+        load("week --allow-expired", old);
+
+        assertThat(String.join("\n", lines("topics describe kept.eu"))).contains("retention.ms=-1");
+        assertThat(stopped.code()).isOne();
+        assertThat(stopped.err()).contains("line 2", "retention.ms=604800000 of topic week", "tail -n +2");
+    }
+
+    @Test
+    void historyOfAKeyIsInOrderAndSaysIfItMayBePartial() {
+        String create = "topics create journal --partitions 2 --config key.index=true";
+        assertThat(run("", create).err()).contains("needs key.partitioner");
+        lines("topics create journal --config key.index=true");
+        run("a:1\na:2\n", "produce journal --key-separator :");
+        String read = "consume journal --key a --from-beginning -e";
+        Waits.await("the index is ready")
+                .until(() -> run("", "topics describe journal --json").out().contains("\"state\":\"ready\""));
+        assertThat(lines(read)).containsExactly("1", "2");
+
+        try (var admin = node.admin()) {
+            admin.deleteRecords(Map.of(new TopicPartition("journal", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join();
+        }
+        assertThat(run("", read).err()).containsOnlyOnce("may be partial");
+        run("", "topics alter journal --partitions 2 --yes");
+        run("a:3\n", "produce journal --key-separator : --partition 1");
+        assertThat(run("", read).err()).contains("several partitions", "key.partitioner");
+    }
+
+    @Test
+    void everyInterfaceReadsTheSameHistoryAfterAnAbortAnErasureAndADeletion() throws Exception {
+        lines("topics create agreed --partitions 1 --config key.index=true");
+        run("bob:expired\nann:erased\nbob:1\n", "produce agreed --key-separator :");
+        try (var producer = node.producer("transactional.id", "agreed")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("agreed", "bob".getBytes(StandardCharsets.UTF_8), new byte[1]))
+                    .get();
+            producer.abortTransaction();
+        }
+        run("ann:erased\nbob:2\n", "produce agreed --key-separator :");
+        assertThat(run("", "erase agreed --key ann --yes").code()).isZero();
+        try (var admin = node.admin()) {
+            admin.deleteRecords(Map.of(new TopicPartition("agreed", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
+        }
+        String all = "agreed --from-beginning -e --isolation read_committed";
+        Waits.await("the abort is complete").until(() -> consume(all).contains("2"));
+
+        List<String> expected = List.of("1", "2");
+        assertThat(consume(all)).isEqualTo(expected);
+        assertThat(consume(all + " --key bob")).isEqualTo(expected);
+        assertThat(consume(all + " --key ann")).isEmpty();
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
+        for (String path : List.of("keys/bob", "records?from=earliest", "records?from=last:9&key=bob")) {
+            assertThat(http.get("/v1/topics/agreed/" + path).json().findValuesAsText("value"))
+                    .as(path)
+                    .isEqualTo(expected);
+        }
+        assertThat(http.get("/v1/topics/agreed/keys/bob").json().has("partial")).isTrue();
+        var stream = http.get("/v1/stream/agreed?offset=-1");
+        assertThat(List.of(stream.text(), stream.header("stream-partial"))).containsExactly("12", "true");
+        try (var consumer = Consumer.builder(node.bootstrap(), Deserializer.string(), Deserializer.string())
+                .build()) {
+            var history = consumer.history("agreed", "bob".getBytes(StandardCharsets.UTF_8), HistoryOptions.forward());
+            assertThat(history.records()).map(record -> record.value()).isEqualTo(expected);
+            assertThat(history.partial()).isTrue();
+        }
+        try (KafkaConsumer<byte[], byte[]> consumer = node.consumer("isolation.level", "read_committed")) {
+            consumer.assign(List.of(new TopicPartition("agreed", 0)));
+            consumer.seekToBeginning(List.of());
+            List<String> fetched = new ArrayList<>();
+            while (!fetched.contains("2")) {
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(record -> fetched.add(new String(record.value(), StandardCharsets.UTF_8)));
+            }
+            assertThat(fetched).isEqualTo(expected);
+        }
     }
 
     @Test

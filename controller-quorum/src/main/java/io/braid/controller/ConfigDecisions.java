@@ -59,6 +59,10 @@ final class ConfigDecisions {
             }
             Map<String, String> before = image.config(change.resourceType(), name);
             Map<String, String> after = new TreeMap<>(change.replaceAll() ? Map.of() : before);
+            if (ofTopic && before.containsKey(TopicImage.KEY_HISTORY)) {
+                // A tool that replaces all configs does not know this one, and must not start to delete histories.
+                after.put(TopicImage.KEY_HISTORY, before.get(TopicImage.KEY_HISTORY));
+            }
             Optional<String> problem = applyAll(change.operations(), after)
                     .or(() -> checkSize(change, after, image))
                     .or(() -> checkAppended(change, after, image))

@@ -209,6 +209,9 @@ public final class MetadataVersion {
     /** From this level on, a conditional append can require any record of its key. */
     public static final short ANY_KEY_RECORD = 17;
 
+    /** From this level on, heartbeat responses have the metadata version that all unfenced brokers have applied. */
+    public static final short APPLIED_VERSIONS = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

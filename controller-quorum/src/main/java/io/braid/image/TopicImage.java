@@ -21,6 +21,9 @@ public final class TopicImage {
     /** The config in which the controller stores {@link KeyPlacement#epoch}. Clients can neither see nor set it. */
     public static final String PLACEMENT_EPOCH = "key.placement.epoch";
 
+    /** The config that marks a topic as created for keys, which removes its default time limit. */
+    public static final String KEY_HISTORY = "key.history";
+
     private final long idMsb;
     private final long idLsb;
     private final String name;

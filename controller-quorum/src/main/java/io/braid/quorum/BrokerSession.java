@@ -164,6 +164,11 @@ public final class BrokerSession implements AutoCloseable {
         return heartbeats.wasCurrentSince(runtime.nowNs() - timeMs * 1_000_000, version);
     }
 
+    /** Returns a metadata version that every unfenced broker has applied. Controllers of 0.5.0 do not raise it. */
+    public long appliedByAll() {
+        return heartbeats.appliedByAll();
+    }
+
     /** Returns the time at which the first certificate of each controller-only node expires, by its id or address. */
     public Map<String, Long> certificateExpiryMs() {
         return heartbeats.certificateExpiryMs();

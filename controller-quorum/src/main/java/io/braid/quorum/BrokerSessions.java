@@ -51,10 +51,13 @@ final class BrokerSessions {
     private final Set<Integer> fencing = new HashSet<>();
     private final Map<Integer, LastHeartbeat> contacted = new TreeMap<>();
     private boolean leading;
+    private long appliedByAll;
+    private long nextSurveyNs;
 
     BrokerSessions(QuorumNode node, LivenessConfig config, LeaderHints hints, Executor thread) {
         this.runtime = node.runtime();
         this.node = node;
+        this.nextSurveyNs = runtime.nowNs();
         this.hints = hints;
         this.thread = thread;
         this.liveness = new Liveness(config, runtime.nowNs());
@@ -162,7 +165,22 @@ final class BrokerSessions {
 
     private BrokerHeartbeatResponse response(Errors error, ClusterImage image, Optional<BrokerImage> broker) {
         boolean fenced = broker.map(BrokerImage::fenced).orElse(true);
-        return new BrokerHeartbeatResponse(error, "", hints.leader(), fenced, image.version());
+        return new BrokerHeartbeatResponse(error, "", hints.leader(), fenced, image.version())
+                .withAppliedByAll(appliedByAll(image));
+    }
+
+    /** Visits the brokers at most once per tick, however many send heartbeats. */
+    private long appliedByAll(ClusterImage image) {
+        long nowNs = runtime.nowNs();
+        if (appliedByAll < image.version() && nowNs - nextSurveyNs >= 0) {
+            nextSurveyNs = nowNs + TimeUnit.MILLISECONDS.toNanos(ControllerService.TICK_MS);
+            appliedByAll = image.brokers().stream()
+                    .filter(broker -> !broker.fenced())
+                    .map(broker -> contacted.get(broker.id()))
+                    .mapToLong(last -> last == null ? 0 : last.version())
+                    .reduce(image.version(), Math::min);
+        }
+        return appliedByAll;
     }
 
     /** Watches a connection, so that its closing starts the broker's short grace period for reconnecting. */

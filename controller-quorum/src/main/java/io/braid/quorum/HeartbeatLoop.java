@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,6 +49,7 @@ final class HeartbeatLoop implements AutoCloseable {
     private final Map<ControllerChannel, Report> reports = new ConcurrentHashMap<>();
     private final Map<ControllerChannel, Long> awaitedSinceNs = new ConcurrentHashMap<>();
     private final Map<ControllerChannel, Long> certificateExpiryMs = new ConcurrentHashMap<>();
+    private final AtomicLong appliedByAll = new AtomicLong();
     private volatile DiskState disk = DiskState.HEALTHY;
     private volatile long brokerEpoch = -1;
     private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
@@ -111,6 +113,10 @@ final class HeartbeatLoop implements AutoCloseable {
         return 2 * agreeing > all.size();
     }
 
+    long appliedByAll() {
+        return appliedByAll.get();
+    }
+
     /** Returns whether a controller in another process has left a heartbeat without a response for too long. */
     boolean isSilent(ControllerChannel controller) {
         Long sinceNs = awaitedSinceNs.get(controller);
@@ -160,6 +166,7 @@ final class HeartbeatLoop implements AutoCloseable {
                         if (reply.error() != Errors.NOT_CONTROLLER) {
                             lastResponseNs.put(controller, runtime.nowNs());
                             reports.put(controller, new Report(sentNs, reply.version()));
+                            appliedByAll.accumulateAndGet(reply.appliedByAll(), Math::max);
                             certificateExpiryMs.put(controller, reply.certificateExpiryMs());
                         }
                         listener.onResponse(controller, heartbeat, reply);

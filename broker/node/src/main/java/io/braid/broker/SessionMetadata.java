@@ -86,6 +86,12 @@ final class SessionMetadata implements MetadataSource, ClusterView {
     }
 
     @Override
+    public long appliedByAll() {
+        BrokerSession bound = session;
+        return bound == null ? 0 : bound.appliedByAll();
+    }
+
+    @Override
     public long brokerEpoch() {
         BrokerSession bound = session;
         return bound == null ? -1 : bound.brokerEpoch();

@@ -13,6 +13,8 @@ import io.braid.image.Configs;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestHandler;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -44,6 +46,14 @@ record StreamWriting(SharedWriter writer, StreamStore store) {
                     || image.prefixRules()
                             .settings(topic, Configs.EMPTY)
                             .containsKey(TopicKeys.MAX_MESSAGE_BYTES.name());
+        }
+
+        @Override
+        public Optional<String> expiresBefore(String topic, Map<String, String> configs, long lifetimeMs) {
+            ClusterImage image = node.metadata().image();
+            return node.topicSettings()
+                    .withOverrides(image, image.prefixRules().settings(topic, Configs.of(configs)))
+                    .expiresBefore(lifetimeMs);
         }
 
         @Override

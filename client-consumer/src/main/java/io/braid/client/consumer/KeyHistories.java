@@ -21,7 +21,8 @@ import org.apache.kafka.common.record.TimestampType;
 record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserializer<V> values) {
 
     KeyHistory<K, V> history(String topic, byte[] key, HistoryOptions options) {
-        return typed(topic, key, read(options.query(topic, key)).page());
+        KeyPage page = read(options.query(topic, key)).page();
+        return typed(topic, key, page, page.partial());
     }
 
     KeyHistory<K, V> last(String topic, byte[] key, int count) {
@@ -37,7 +38,9 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
                 newestFirst.openTransaction(),
                 false,
                 newestFirst.logTruncated(),
-                newestFirst.version());
+                newestFirst.version(),
+                newestFirst.erased(),
+                newestFirst.partial());
     }
 
     List<KeyHistory<K, V>> latest(String topic, List<byte[]> wanted) {
@@ -61,7 +64,7 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
                     + query.maxRecords() + " records in topic " + query.topic() + " within "
                     + parts.config.apiTimeout().toMillis() + " ms; raise apiTimeout, or read the history in pages");
         }
-        return typed(query.topic(), key, page);
+        return typed(query.topic(), key, page, page.lacksNewest(query.maxRecords()));
     }
 
     private KeyResult read(KeyQuery query) {
@@ -76,15 +79,19 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
         }
     }
 
-    private KeyHistory<K, V> typed(String topic, byte[] key, KeyPage page) {
+    private KeyHistory<K, V> typed(String topic, byte[] key, KeyPage page, boolean partial) {
         return new KeyHistory<>(
-                page.records().stream().map(record -> typed(topic, key, record)).toList(),
+                page.requireOrder(topic, key).records().stream()
+                        .map(record -> typed(topic, key, record))
+                        .toList(),
                 page.next().toText(key),
                 page.more(),
                 page.pending(),
                 page.overtaken(),
                 page.truncated(),
-                page.version().map(KeyVersion::toString));
+                page.version().map(KeyVersion::toString),
+                page.erased(),
+                partial);
     }
 
     private ConsumerRecord<K, V> typed(String topic, byte[] key, KeyRecord record) {

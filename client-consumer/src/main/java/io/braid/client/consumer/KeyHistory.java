@@ -16,7 +16,11 @@ import java.util.Optional;
  *     starts where the logs diverge
  * @param version the version of the key for a conditional append. It is present if the topic has one partition or a
  *     {@code key.partitioner}, and the read has reached the key's newest record: on the last page of a forward read, and
- *     on the first page of a backward read from the end
+ *     on the first page of a backward read from the end. It is absent on and after a page that is {@code overtaken},
+ *     {@code logTruncated} or {@code erased}; read the key again without the position
+ * @param erased whether the key's records before the position were erased, or have all expired
+ * @param partial whether this page and the earlier ones may differ from the key's history: the read has passed deleted
+ *     records, or one of its pages was {@code overtaken}, {@code logTruncated} or {@code erased}
  */
 public record KeyHistory<K, V>(
         List<ConsumerRecord<K, V>> records,
@@ -25,7 +29,31 @@ public record KeyHistory<K, V>(
         boolean openTransaction,
         boolean overtaken,
         boolean logTruncated,
-        Optional<String> version) {
+        Optional<String> version,
+        boolean erased,
+        boolean partial) {
+
+    /** Creates a page that is not {@code erased}, and is {@code partial} only if it is overtaken or truncated. */
+    public KeyHistory(
+            List<ConsumerRecord<K, V>> records,
+            String position,
+            boolean more,
+            boolean openTransaction,
+            boolean overtaken,
+            boolean logTruncated,
+            Optional<String> version) {
+        this(
+                records,
+                position,
+                more,
+                openTransaction,
+                overtaken,
+                logTruncated,
+                version,
+                false,
+                overtaken || logTruncated);
+    }
+
     public KeyHistory {
         records = List.copyOf(records);
     }

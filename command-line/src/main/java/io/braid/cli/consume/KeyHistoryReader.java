@@ -37,11 +37,12 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
         KeyQuery query = start(range);
         Set<Integer> ended = new HashSet<>();
         boolean filtered = false;
+        boolean partial = false;
         while (output.hasRoom()) {
             KeyPage page;
             try {
                 int records = filtered ? PAGE_RECORDS : (int) Math.min(output.left(), PAGE_RECORDS);
-                page = source.readKey(query.withLimits(records, query.maxBytes()));
+                page = read(query.withLimits(records, query.maxBytes()));
             } catch (InvalidConfigurationException e) {
                 return Optional.of(query.position().orElseThrow(() -> e));
             } catch (TimeoutException e) {
@@ -56,6 +57,14 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
             if (page.truncated()) {
                 output.warn("warning: the log has lost records that were already read; continuing where it diverges");
             }
+            if (page.erased()) {
+                output.warn("warning: the earlier records of the key were erased, or have expired");
+            }
+            if (page.partial() && !partial && !page.next().trail().broken()) {
+                output.warn(
+                        "warning: the history may be partial, because the oldest records of the topic were deleted");
+            }
+            partial = page.partial();
             for (KeyRecord record : page.records()) {
                 if (range.endsBefore(record.timestampMs())) {
                     ended.add(record.partition());
@@ -74,9 +83,14 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
             ended.forEach(partition -> next.put(partition, Long.MAX_VALUE));
             Map<Integer, Integer> epochs = new HashMap<>(page.next().epochs());
             epochs.keySet().removeAll(ended);
-            query = history.from(new KeyPosition(page.next().topicId(), next, epochs));
+            query = history.from(new KeyPosition(
+                    page.next().topicId(), next, epochs, page.next().trail()));
         }
         return Optional.empty();
+    }
+
+    private KeyPage read(KeyQuery query) {
+        return source.readKey(query).requireOrder(query.topic(), query.keys().get(0));
     }
 
     private KeyQuery start(ReadRange range) {
@@ -93,12 +107,11 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
         KeyQuery backward = history.backward(true);
         for (long left = count; ; ) {
             int records = (int) Math.min(Math.max(1, left), PAGE_RECORDS);
-            KeyPage page = source.readKey(backward.withLimits(records, backward.maxBytes()));
+            KeyQuery newest = backward.withLimits(records, backward.maxBytes());
+            KeyPage page = count == 0 ? source.readKey(newest) : read(newest);
             left -= page.records().size();
             if (left < 0) { // a read needs at least one record, which a start at the end must not repeat
-                Map<Integer, Long> end = new HashMap<>(page.next().offsets());
-                page.records().forEach(newest -> end.put(newest.partition(), newest.offset() + 1));
-                return page.next().at(end);
+                return page.afterNewest();
             }
             if (left == 0 || !page.more()) {
                 return page.next();

@@ -27,6 +27,15 @@ final class JsonInputOptions {
             description = "With --from-json, ignore each record's partition and choose one by key.")
     private boolean repartition;
 
+    @Option(
+            names = "--allow-expired",
+            description = "With --from-json, also write records that are older than their topic's retention.")
+    private boolean allowExpired;
+
+    boolean allowsExpired() {
+        return allowExpired;
+    }
+
     boolean enabled() {
         return enabled;
     }
@@ -37,8 +46,8 @@ final class JsonInputOptions {
 
     /** Rejects these options for input that is not JSON. */
     void requireUnused() {
-        if (replacement.isPresent() || repartition) {
-            throw CliException.usage("--replace-prefix and --repartition require --from-json");
+        if (replacement.isPresent() || repartition || allowExpired) {
+            throw CliException.usage("--replace-prefix, --repartition and --allow-expired require --from-json");
         }
     }
 

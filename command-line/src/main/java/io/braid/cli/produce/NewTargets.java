@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.ToIntFunction;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /**
- * Adds the partitions that a dump needs to the topics that its load creates. Never changes an existing topic, because its keys would
+ * Adds the partitions and the retention that a dump needs to the topics that its load creates. Never changes an existing topic, because its keys would
  * move to other partitions. Confined to one thread; methods block.
  */
 final class NewTargets implements AutoCloseable {
@@ -36,6 +37,7 @@ final class NewTargets implements AutoCloseable {
     /** The partition counts of the new topics; 1 until a record needs more. */
     private final Map<String, Integer> created = new HashMap<>();
 
+    private final TargetRetention retention;
     private PageClient pages; // opened on first use
     private Admin admin; // opened on first use
     private boolean warned;
@@ -52,6 +54,7 @@ final class NewTargets implements AutoCloseable {
         this.options = options;
         this.sourceOf = sourceOf;
         this.autoCreate = autoCreate;
+        this.retention = new TargetRetention(console, this::admin);
     }
 
     /** Fails if an existing topic lacks the given partition. Call it before the first record is sent. */
@@ -64,21 +67,35 @@ final class NewTargets implements AutoCloseable {
     }
 
     /** Returns a sender that passes the records of existing topics through a {@link PartitionCheck}. */
-    RecordSender before(RecordSender sender) {
+    RecordSender before(RecordSender sender, boolean allowsExpired) {
         RecordSender checked = new PartitionCheck(sender, autoCreate);
         return (record, callback) -> {
-            record.partition().ifPresent(partition -> prepare(record.topic(), partition));
+            if (seen.add(record.topic())) {
+                prepare(record.topic(), record.partition().isPresent());
+            }
+            if (!allowsExpired) {
+                record.timestampMs().ifPresent(timestampMs -> retention.check(record.topic(), timestampMs));
+            }
+            record.partition().ifPresent(partition -> reach(record.topic(), partition));
             RecordSender next = created.containsKey(record.topic()) ? sender : checked;
             next.send(record, callback);
         };
     }
 
-    private void prepare(String topic, int partition) {
-        if (seen.add(topic) && count(topic).isEmpty()) {
+    private void prepare(String topic, boolean keepsPartitions) {
+        Optional<String> source = Optional.of(sourceOf.apply(topic)).filter(name -> !name.equals(topic));
+        boolean isNew = count(topic).isEmpty();
+        if (isNew) {
+            var unused = autoCreate.applyAsInt(topic);
             created.put(topic, 1);
-            String source = sourceOf.apply(topic);
-            grow(topic, source.equals(topic) ? 1 : count(source).orElse(1));
         }
+        if (isNew && keepsPartitions) {
+            grow(topic, source.map(name -> count(name).orElse(1)).orElse(1));
+        }
+        retention.prepare(topic, source, isNew);
+    }
+
+    private void reach(String topic, int partition) {
         if (created.containsKey(topic) && grow(topic, Math.addExact(partition, 1)) && !warned) {
             warned = true;
             console.error(
@@ -106,15 +123,19 @@ final class NewTargets implements AutoCloseable {
         if (count <= autoCreate.applyAsInt(topic)) {
             return false;
         }
-        admin = admin == null ? Admin.create(options.connected(ClientOptions.SHORT_TIMEOUTS)) : admin;
         try {
-            KafkaFutures.await(admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(count)))
+            KafkaFutures.await(admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(count)))
                     .all());
             return true;
         } catch (KafkaException e) {
             throw CliException.failed("cannot give the new topic " + topic + " " + count + " partitions ("
                     + Failure.oneLine(e) + "); add them with braid topics alter, or pass --repartition");
         }
+    }
+
+    private Admin admin() {
+        admin = admin == null ? Admin.create(options.connected(ClientOptions.SHORT_TIMEOUTS)) : admin;
+        return admin;
     }
 
     @Override

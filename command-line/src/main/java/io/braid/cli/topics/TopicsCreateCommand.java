@@ -1,10 +1,13 @@
 package io.braid.cli.topics;
 
+import io.braid.broker.config.TopicKeys;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.cli.console.CliException;
 import io.braid.cli.console.Failure;
 import io.braid.cli.units.Units;
 import io.braid.protocol.json.Fields;
+import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +64,13 @@ final class TopicsCreateCommand extends ClientCommand {
     @Override
     protected void run() throws InterruptedException {
         configs = Units.plain(configs);
+        if (partitions.orElse(1) > 1
+                && Boolean.parseBoolean(configs.get(TopicKeys.KEY_INDEX.name()))
+                && !configs.containsKey(KeyPartitioner.CONFIG)) {
+            throw CliException.usage("key.index with " + partitions.get() + " partitions needs key.partitioner, or"
+                    + " producers can put one key in several partitions, which loses its order; add --config"
+                    + " key.partitioner=murmur2 for Java or franz-go, crc32 for librdkafka, fnv1a for Sarama, or none");
+        }
         viewOf.ifPresent(prefix -> configs.put("view.of", prefix));
         List<NewTopic> topics = names.stream()
                 .distinct()

@@ -1,7 +1,11 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.text.KeyText;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The result of a read for one key.
@@ -13,8 +17,11 @@ import java.util.Optional;
  * @param overtaken whether records after the position of a forward read were deleted. Some may have had the key
  * @param truncated whether an unclean election or a restore has removed records before the position. The page then
  *     starts where the logs diverge
+ * @param erased whether the key's records before the position were erased, or have all expired
+ * @param partial whether the read, including its earlier pages, may differ from the key's history
+ * @param unordered whether the page depends on the order of several partitions, in a topic without a partitioner
  * @param version present if it is defined and the page reaches the key's newest record: on the last page of a forward
- *     read, and on a backward read from the end
+ *     read, and on a backward read from the end. Absent after a position was overtaken, truncated or erased
  * @param logStartOffset the offset of the partition if only one can have the key or was selected, or else -1
  * @param lastStableOffset likewise
  */
@@ -25,6 +32,39 @@ public record KeyPage(
         boolean pending,
         boolean overtaken,
         boolean truncated,
+        boolean erased,
+        boolean partial,
+        boolean unordered,
         Optional<KeyVersion> version,
         long logStartOffset,
-        long lastStableOffset) {}
+        long lastStableOffset) {
+
+    /** Returns this page, unless only the producers' clocks order its records. */
+    public KeyPage requireOrder(String topic, byte[] key) {
+        if (unordered) {
+            throw new KeyReadException(
+                    Errors.POLICY_VIOLATION,
+                    "key " + KeyText.quote(key) + " is in several partitions of topic " + topic
+                            + ", so the order of its records is unknown; set " + KeyPartitioner.CONFIG
+                            + " to the partitioner of your producers, or to none, to order them by timestamp");
+        }
+        return this;
+    }
+
+    /** Returns the position of a reader that has consumed only some records of this page, and at least one. */
+    public KeyPosition within(Map<Integer, Long> offsets) {
+        return next.at(offsets).with(next.trail().with(next.trail().hasRecord(), partial));
+    }
+
+    /** Returns the position after all records of a backward page from the end, at which a forward read finds new ones. */
+    public KeyPosition afterNewest() {
+        Map<Integer, Long> end = new TreeMap<>(next.offsets());
+        records.forEach(record -> end.merge(record.partition(), record.offset() + 1, Math::max));
+        return next.at(end).with(next.trail().with(!records.isEmpty(), false));
+    }
+
+    /** Returns whether a backward page from the end may lack some of the key's newest {@code count} records. */
+    public boolean lacksNewest(int count) {
+        return partial && records.size() < count;
+    }
+}

@@ -1,6 +1,8 @@
 package io.braid.protocol.keys;
 
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The rule that assigns the keys of a topic to partitions. Brokers get it from {@code TopicImage.keyPlacement()}, and
@@ -27,6 +29,14 @@ public record KeyPlacement(KeyPartitioner partitioner, int partitionCount, int e
     /** Like the other overload, for a key within a buffer. */
     public int home(ByteBuffer in, int at, int length) {
         return partitionCount == 1 ? 0 : partitioner.partition(in, at, length, partitionCount);
+    }
+
+    /** Returns the partitions that the partitioners of stock clients choose for a key. */
+    public List<Integer> likelyPartitions(byte[] key) {
+        return Stream.of(KeyPartitioner.values())
+                .filter(each -> each != KeyPartitioner.NONE)
+                .map(each -> new KeyPlacement(each, partitionCount, 0).home(key))
+                .toList();
     }
 
     /** Returns the error message for a conditional append to a topic without {@link #hasHomes homes}. */

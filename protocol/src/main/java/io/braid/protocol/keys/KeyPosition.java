@@ -18,11 +18,14 @@ import org.apache.kafka.common.Uuid;
  * @param offsets the offset in each partition, which is 0 for an omitted partition
  * @param epochs the leader epochs in which the offsets were read, which reveal a truncation (KIP-320)
  */
-public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer, Integer> epochs) {
+public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer, Integer> epochs, KeyTrail trail) {
     /** Up to this partition count, a position names every partition that can receive the key. */
     public static final int NARROW_PARTITIONS = 32;
 
     private static final byte FORMAT = 1;
+
+    /** The text has the trail as the epoch of this impossible partition, so that release 0.5.0 accepts and keeps it. */
+    private static final int TRAIL = Integer.MAX_VALUE;
 
     public KeyPosition {
         if (topicId.equals(Uuid.ZERO_UUID)) {
@@ -39,12 +42,16 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
 
     /** Creates a position that the broker does not check for a truncation. */
     public KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
-        this(topicId, offsets, Map.of());
+        this(topicId, offsets, Map.of(), KeyTrail.NONE);
     }
 
     /** Returns another point among the records of the same read. */
     public KeyPosition at(Map<Integer, Long> otherOffsets) {
-        return new KeyPosition(topicId, otherOffsets, epochs);
+        return new KeyPosition(topicId, otherOffsets, epochs, trail);
+    }
+
+    KeyPosition with(KeyTrail other) {
+        return new KeyPosition(topicId, offsets, epochs, other);
     }
 
     /**
@@ -61,10 +68,12 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
                 throw new MalformedException("unknown format");
             }
             keyChecksum = in.readInt32();
-            position = new KeyPosition(
-                    in.readUuid(),
-                    in.readMap(ByteReader::readVarint, ByteReader::readVarlong),
-                    in.readMap(ByteReader::readVarint, ByteReader::readVarint));
+            Uuid topicId = in.readUuid();
+            Map<Integer, Long> offsets = in.readMap(ByteReader::readVarint, ByteReader::readVarlong);
+            Map<Integer, Integer> epochs = new TreeMap<>(in.readMap(ByteReader::readVarint, ByteReader::readVarint));
+            KeyTrail trail = KeyTrail.ofBits(epochs.getOrDefault(TRAIL, 0));
+            epochs.remove(TRAIL);
+            position = new KeyPosition(topicId, offsets, epochs, trail);
             in.expectEnd();
         } catch (IllegalArgumentException | MalformedException e) {
             throw new IllegalArgumentException(
@@ -84,7 +93,9 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
         out.writeInt32(checksum(key));
         out.writeUuid(topicId);
         out.writeMap(offsets, ByteWriter::writeVarint, ByteWriter::writeVarlong);
-        out.writeMap(epochs, ByteWriter::writeVarint, ByteWriter::writeVarint);
+        Map<Integer, Integer> withTrail = new TreeMap<>(epochs);
+        withTrail.put(TRAIL, trail.bits());
+        out.writeMap(withTrail, ByteWriter::writeVarint, ByteWriter::writeVarint);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toByteArray());
     }
 

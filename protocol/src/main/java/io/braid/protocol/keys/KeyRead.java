@@ -61,17 +61,19 @@ final class KeyRead {
         boolean resumes = unfinished != null;
         Optional<KeyPosition> from = resumes ? Optional.of(unfinished.position(last.topicId())) : query.position();
         return new ReadKeysRequest(
-                broker,
-                query.topic(),
-                nextKeys(),
-                query.partition(),
-                query.backward(),
-                resumes ? KeyQuery.NO_TIME : query.timestampMs(),
-                from.map(KeyPosition::topicId).orElse(Uuid.ZERO_UUID),
-                from.map(KeyPosition::offsets).orElse(Map.of()),
-                from.map(KeyPosition::epochs).orElse(Map.of()),
-                resumes ? unfinished.recordsLeft() : query.maxRecords(),
-                (int) (query.maxBytes() - pagesBytes - (resumes ? unfinished.bytes() : 0)));
+                        broker,
+                        query.topic(),
+                        nextKeys(),
+                        query.partition(),
+                        query.backward(),
+                        resumes ? KeyQuery.NO_TIME : query.timestampMs(),
+                        from.map(KeyPosition::topicId).orElse(Uuid.ZERO_UUID),
+                        from.map(KeyPosition::offsets).orElse(Map.of()),
+                        from.map(KeyPosition::epochs).orElse(Map.of()),
+                        resumes ? unfinished.recordsLeft() : query.maxRecords(),
+                        (int) (query.maxBytes() - pagesBytes - (resumes ? unfinished.bytes() : 0)))
+                .withExpectsEarlier(!query.backward()
+                        && from.filter(position -> position.trail().hasRecord()).isPresent());
     }
 
     private List<byte[]> nextKeys() {

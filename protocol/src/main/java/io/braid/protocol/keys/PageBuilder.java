@@ -2,6 +2,7 @@ package io.braid.protocol.keys;
 
 import io.braid.protocol.keys.ReadKeysResponse.Result;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,10 @@ final class PageBuilder {
     private boolean pending;
     private boolean overtaken;
     private boolean truncated;
+    private boolean erased;
+    private boolean unordered;
     private boolean full;
+    private KeyTrail trail;
     private Optional<KeyVersion> version = Optional.empty();
 
     /** Whether later rounds cannot change the version. */
@@ -30,6 +34,8 @@ final class PageBuilder {
 
     PageBuilder(KeyQuery query) {
         this.query = query;
+        trail = query.position().map(KeyPosition::trail).orElse(KeyTrail.NONE);
+        trail = trail.with(trail.hasRecord() && !query.backward(), trail.partial());
         query.position().ifPresent(start -> {
             next.putAll(start.offsets());
             epochs.putAll(start.epochs());
@@ -79,6 +85,32 @@ final class PageBuilder {
         if (!versionSettled && (query.backward() || !more)) {
             settleVersion(results, topicId, placement);
         }
+        extendTrail(results, placement, Arrays.stream(taken).anyMatch(count -> count > 0));
+    }
+
+    private void extendTrail(List<Result> results, KeyPlacement placement, boolean tookRecords) {
+        boolean noneEarlier = true;
+        boolean partial = trail.partial();
+        int partitions = 0;
+        for (Result result : results) {
+            noneEarlier &= result.noneEarlier();
+            erased |= result.erased();
+            partial |= result.partial() && !(query.backward() && more);
+            partitions += result.unorderedPartitions();
+        }
+        erased |= noneEarlier && !overtaken && !truncated;
+        unordered |= partitions > 1;
+        // A position in a wide topic has not watched the partitions that could receive the key under another placement.
+        boolean unwatched = query.position().isPresent()
+                && placement.partitionCount() > KeyPosition.NARROW_PARTITIONS
+                && placement.epoch() != trail.placementEpoch();
+        boolean hasLast =
+                version.filter(last -> last.offset() != KeyVersion.NO_RECORD).isPresent();
+        trail = new KeyTrail(
+                !query.backward() && ((trail.hasRecord() && !noneEarlier) || tookRecords || hasLast),
+                partial,
+                trail.broken() || overtaken || truncated || erased || unwatched,
+                placement.epoch());
     }
 
     /** Returns the result with the next record, or -1 if there is none or a leader's next record is still unknown. */
@@ -149,18 +181,22 @@ final class PageBuilder {
     }
 
     KeyPosition position(Uuid topicId) {
-        return new KeyPosition(topicId, next, epochs);
+        return new KeyPosition(topicId, next, epochs, trail);
     }
 
     KeyPage build(Uuid topicId) {
         return new KeyPage(
                 records,
-                position(topicId),
+                // A forward read has ended with its last page, and later records are another read.
+                position(topicId).with(trail.with(trail.hasRecord(), trail.partial() && (more || query.backward()))),
                 more,
                 pending,
                 overtaken,
                 truncated,
-                version,
+                erased,
+                trail.partial() || trail.broken(),
+                unordered,
+                trail.broken() ? Optional.empty() : version,
                 logStartOffset,
                 lastStableOffset);
     }

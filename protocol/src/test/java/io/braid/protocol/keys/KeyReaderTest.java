@@ -282,7 +282,11 @@ class KeyReaderTest {
                     lastOffset,
                     -1,
                     -1,
-                    -1);
+                    -1,
+                    false,
+                    false,
+                    false,
+                    0);
         }
 
         @Override

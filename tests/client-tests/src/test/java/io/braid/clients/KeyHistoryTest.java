@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -130,6 +131,36 @@ class KeyHistoryTest {
         assertThat(values(latest.get(1))).containsExactly(4);
         assertThat(values(latest.get(2))).hasSize(1).containsOnlyNulls();
         assertThat(consumer.latest(TOPIC, List.of())).isEmpty();
+    }
+
+    @Test
+    void deletedRecordsMakeAHistoryPartialAndAnOvertakenPositionHasNoVersion() throws Exception {
+        Map<String, Object> address = Map.of("bootstrap.servers", server.bootstrap());
+        try (Admin admin = Admin.create(address);
+                var producer = new KafkaProducer<>(address, new StringSerializer(), new StringSerializer())) {
+            admin.createTopics(List.of(new NewTopic("cut", 1, (short) 1).configs(Map.of("key.index", "true"))))
+                    .all()
+                    .get();
+            for (int i = 0; i < 3; i++) {
+                producer.send(new ProducerRecord<>("cut", "a", Integer.toString(i)))
+                        .get();
+            }
+            var first = consumer.history("cut", KEY, HistoryOptions.forward().maxRecords(1));
+            admin.deleteRecords(Map.of(
+                            new org.apache.kafka.common.TopicPartition("cut", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+
+            var rest = consumer.history("cut", KEY, HistoryOptions.forward().from(first.position()));
+
+            assertThat(first.partial()).isFalse();
+            assertThat(rest.overtaken() && rest.partial()).isTrue();
+            assertThat(rest.version()).isEmpty();
+            assertThat(consumer.history("cut", KEY, HistoryOptions.forward()).partial())
+                    .isTrue();
+            assertThat(consumer.last("cut", KEY, 2).partial()).isTrue();
+            assertThat(consumer.last("cut", KEY, 1).partial()).isFalse();
+        }
     }
 
     @Test

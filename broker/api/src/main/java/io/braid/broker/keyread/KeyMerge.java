@@ -14,6 +14,7 @@ import java.util.function.IntUnaryOperator;
 final class KeyMerge {
     private final List<PartitionHistory> histories;
     private final ReadKeysRequest request;
+    private final TopicTraits topic;
     private final ReadWork work;
     private final long maxBytes;
     private final boolean first;
@@ -22,7 +23,14 @@ final class KeyMerge {
     private boolean merged;
 
     /** @param first whether the response has no record yet, so that the next one may exceed the limit */
-    KeyMerge(List<PartitionHistory> histories, ReadKeysRequest request, ReadWork work, long maxBytes, boolean first) {
+    KeyMerge(
+            List<PartitionHistory> histories,
+            ReadKeysRequest request,
+            TopicTraits topic,
+            ReadWork work,
+            long maxBytes,
+            boolean first) {
+        this.topic = topic;
         this.histories = histories;
         this.request = request;
         this.work = work;
@@ -89,6 +97,7 @@ final class KeyMerge {
      * @param only the partition whose offsets to report, or null
      * @param ends the positions in the partitions without a history
      * @param overtakenElsewhere whether such a partition has lost unread records
+     * @param partial see {@link Result#partial}
      * @param epochOf returns the leader epoch of a partition
      */
     Result result(
@@ -97,6 +106,7 @@ final class KeyMerge {
             PartitionRead only,
             Map<Integer, Long> ends,
             boolean overtakenElsewhere,
+            boolean partial,
             IntUnaryOperator epochOf)
             throws IOException {
         Map<Integer, Long> next = new TreeMap<>(ends);
@@ -104,6 +114,9 @@ final class KeyMerge {
         boolean pending = false;
         boolean overtaken = overtakenElsewhere;
         boolean truncated = false;
+        boolean erased = false;
+        boolean noneEarlier = request.expectsEarlier();
+        int withRecords = 0;
         boolean defined = home >= 0;
         long lastOffset = withoutHistory;
         long lastTimestampMs = -1;
@@ -113,6 +126,9 @@ final class KeyMerge {
             pending |= history.isPending();
             overtaken |= history.isOvertaken();
             truncated |= history.isTruncated();
+            erased |= history.isErased();
+            noneEarlier = noneEarlier && !history.hasEarlier(topic.compacted());
+            withRecords += history.hasRecords() ? 1 : 0;
             if (history.partition() == home) {
                 lastOffset = history.lastOffset();
                 lastTimestampMs = history.lastTimestampMs();
@@ -133,6 +149,10 @@ final class KeyMerge {
                 defined ? lastOffset : Result.UNDEFINED,
                 lastTimestampMs,
                 only == null ? -1 : only.snapshot().logStartOffset(),
-                only == null ? -1 : only.snapshot().lastStableOffset());
+                only == null ? -1 : only.snapshot().lastStableOffset(),
+                partial,
+                erased,
+                noneEarlier,
+                topic.ordered() ? 0 : withRecords);
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.broker.keyread;
 
 import io.braid.protocol.keys.KeyApis;
-import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the keys of one request, one after another, from the shards that this broker leads. Used by one thread at a time. */
@@ -28,6 +26,7 @@ final class KeySearch {
 
     private final ReadPlan plan;
     private final ReadKeysRequest request;
+    private final TopicTraits topic;
     private final ReadWork work;
     private final RequestKeys keys;
     private final Map<Integer, ShardRead> shardsById = new LinkedHashMap<>();
@@ -47,7 +46,8 @@ final class KeySearch {
     private long recordBytes;
     private long positionBytes;
 
-    KeySearch(int brokerId, ReadPlan plan, ReadKeysRequest request, ReadWork work) {
+    KeySearch(int brokerId, ReadPlan plan, ReadKeysRequest request, TopicTraits topic, ReadWork work) {
+        this.topic = topic;
         this.plan = plan;
         this.request = request;
         this.work = work;
@@ -84,7 +84,7 @@ final class KeySearch {
         while (discoveredKeys < keyCount) {
             findPartitions(keys.get(discoveredKeys));
             found.forEach(this::include);
-            watched().forEach(this::include);
+            plan.placement().likelyPartitions(keys.get(discoveredKeys)).forEach(this::include);
             found.clear();
             discoveredKeys++;
             if (partitions.size() >= MAX_DISCOVERED || work.isExhausted()) {
@@ -129,13 +129,7 @@ final class KeySearch {
         if (request.keys().size() != 1) {
             return List.of();
         }
-        if (!plan.isWide()) {
-            return plan.partitions();
-        }
-        return Stream.of(KeyPartitioner.values())
-                .filter(partitioner -> partitioner != KeyPartitioner.NONE)
-                .map(partitioner -> new KeyPlacement(partitioner, plan.topic().partitionCount(), 0).home(keys.get(0)))
-                .toList();
+        return plan.isWide() ? plan.placement().likelyPartitions(keys.get(0)) : plan.partitions();
     }
 
     /** Returns the position in each watched partition if it lacks the key. */
@@ -152,14 +146,36 @@ final class KeySearch {
         return ends;
     }
 
-    /** Returns whether a partition of a narrow topic is newer than the position, and has already lost records. */
+    /** Returns whether a watched partition is newer than the position, and has already lost records. */
     private boolean isAddedOvertaken() {
-        return !plan.isWide()
-                && !request.backward()
+        return !request.backward()
                 && !request.position().isEmpty()
-                && partitions.values().stream()
-                        .anyMatch(read -> !request.position().containsKey(read.partition())
-                                && read.snapshot().logStartOffset() > 0);
+                && watched().stream()
+                        .filter(partition -> !request.position().containsKey(partition))
+                        .map(partitions::get)
+                        .anyMatch(read -> read != null && read.snapshot().logStartOffset() > 0);
+    }
+
+    /** Returns whether deleted records, whose keys are unknown, could belong to the old end of the read. */
+    private boolean mayLackOldest(int only) throws IOException {
+        if (!request.backward() && ReadKeysHandler.hasPosition(request)) {
+            return false;
+        }
+        boolean fromTime = !request.backward() && request.timestampMs() != KeyQuery.NO_TIME;
+        if (plan.isWide() && topic.expires() && !fromTime) {
+            return true; // The index forgets the partitions in which all records of the key have expired.
+        }
+        for (int partition : only >= 0 ? List.of(only) : partitions.keySet()) {
+            PartitionRead read = partitions.get(partition);
+            long logStart = read == null ? 0 : read.snapshot().logStartOffset();
+            if (logStart > 0 && fromTime) {
+                work.requireReader();
+            }
+            if (logStart > 0 && (!fromTime || read.firstAtTime(request.timestampMs()) <= logStart)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean mayHaveLostRecords(int partition) {
@@ -187,7 +203,7 @@ final class KeySearch {
             int only = ReadPlan.onlyPartition(plan.placement(), request, key);
             if (merge == null) {
                 merge = new KeyMerge(
-                        histories(batches, key, only), request, work, maxBytes - recordBytes, recordBytes == 0);
+                        histories(batches, key, only), request, topic, work, maxBytes - recordBytes, recordBytes == 0);
             }
             merge.run();
             int home = versionedHome(key);
@@ -198,6 +214,7 @@ final class KeySearch {
                     partitions.get(only),
                     only >= 0 ? Map.of() : watchedEnds(),
                     only < 0 && isAddedOvertaken(),
+                    mayLackOldest(only),
                     partition -> partitions.get(partition).snapshot().leaderEpoch());
             results.add(result);
             recordBytes += merge.bytes();

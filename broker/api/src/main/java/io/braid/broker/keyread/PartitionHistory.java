@@ -41,7 +41,9 @@ final class PartitionHistory {
     private long timeHigh;
     private long start;
     private boolean truncated;
+    private boolean hasRecords;
     private RecordWalk records;
+    private RecordWalk earlier;
     private long newestSeen = Result.UNKNOWN;
 
     private long newestTimestampMs = -1;
@@ -79,6 +81,30 @@ final class PartitionHistory {
     /** Returns whether records after the requested position are deleted. Their keys are unknown. */
     boolean isOvertaken() {
         return !request.backward() && request.position().getOrDefault(partition(), logStart) < logStart;
+    }
+
+    /** Returns whether an unfinished erasure is newer than the requested position. A later read would have passed its end. */
+    boolean isErased() {
+        return ReadKeysHandler.hasPosition(request)
+                && request.position().getOrDefault(partition(), Long.MAX_VALUE) < partition.erasedBelow(key);
+    }
+
+    /**
+     * Returns whether the key still has a record before the start of a forward read.
+     *
+     * @param compacted whether a later record can have replaced it
+     */
+    boolean hasEarlier(boolean compacted) throws IOException {
+        if (earlier == null) {
+            boolean replaceable = compacted && partition.erasedBelow(key) == 0;
+            earlier = walk(true, logStart, replaceable ? end : Math.min(start, end));
+        }
+        return earlier.find(RecordWalk.TO_THE_END);
+    }
+
+    /** Returns whether the read has found a record. */
+    boolean hasRecords() {
+        return hasRecords;
     }
 
     private void findEnd() throws IOException {
@@ -156,6 +182,7 @@ final class PartitionHistory {
 
     /** Notes that the walk over the requested records has a head. */
     void onHead() {
+        hasRecords = true;
         if (records.headOffset() > newestSeen) {
             newestSeen = records.headOffset();
             newestTimestampMs = records.headTimestampMs();

@@ -55,7 +55,8 @@ public final class ReadKeysHandler implements RespondingHandler<ReadKeysRequest,
             Held held = held(context.connection());
             ScanMemory memory = new ScanMemory(service.responses(), held.budget(), held.unsentBytes(), context);
             context.guardResponse(memory);
-            return new ReadKeysRound(brokerId, service, context, memory, planner, leadership).start(image, topic);
+            return new ReadKeysRound(brokerId, service, context, memory, planner, leadership)
+                    .start(image, topic, TopicTraits.of(topic, settings.apply(image, topic)));
         } catch (KeyReadException e) {
             return CompletableFuture.completedFuture(new ReadKeysResponse(e.error(), e.getMessage(), -1, 0));
         }

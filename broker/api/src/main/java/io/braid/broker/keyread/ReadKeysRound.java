@@ -90,14 +90,14 @@ final class ReadKeysRound {
     }
 
     /** Call on the connection's event loop. */
-    CompletableFuture<ReadKeysResponse> start(ClusterImage image, TopicImage topic) {
+    CompletableFuture<ReadKeysResponse> start(ClusterImage image, TopicImage topic, TopicTraits traits) {
         run(() -> {
             if (request.keys().size() > INLINE_ITEMS || context.sizeBytes() > INLINE_REQUEST_BYTES) {
                 work.requireReader();
             }
             imageVersion = image.version();
             plan = planner.plan(image, topic, request);
-            search = new KeySearch(brokerId, plan, request, work);
+            search = new KeySearch(brokerId, plan, request, traits, work);
             if (search.shards().size() > INLINE_ITEMS) {
                 work.requireReader();
             }

@@ -236,6 +236,15 @@ final class PartitionProduce extends ResolvedPartition {
         message = text;
     }
 
+    /** Rejects a batch with a retriable error, unless its request is routed again. */
+    void hold(String reason) {
+        reject(Errors.LEADER_NOT_AVAILABLE, reason);
+    }
+
+    boolean isHeld() {
+        return error == Errors.LEADER_NOT_AVAILABLE;
+    }
+
     boolean mayBeSlow() {
         return error == Errors.NONE
                 && !stream.change().has(StreamChange.NO_MESSAGES)

@@ -54,6 +54,7 @@ public final class ProduceHandler implements ApiHandler {
 
     private static final long MAX_SWITCH_WAIT_MS = 500;
     private static final long REROUTE_BACKOFF_MS = 5;
+    private static final long HOLD_POLL_MS = 50;
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** The age of a request at which it no longer follows a move. A switch takes longer only without a controller. */
@@ -97,7 +98,9 @@ public final class ProduceHandler implements ApiHandler {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.image = metadata::image;
-        this.router = new ProduceRouter(brokerId, rules, schemas, authorizer, shards.runtime()::wallMs);
+        PlacementChanges placements = new PlacementChanges(brokerId, metadata.image(), metadata::appliedByAll);
+        metadata.onImage(placements);
+        this.router = new ProduceRouter(brokerId, rules, schemas, authorizer, shards.runtime()::wallMs, placements);
         this.responder = new ProduceResponder(image, rules, traffic);
         this.checkers = checkers;
         this.keys = keys;
@@ -157,12 +160,15 @@ public final class ProduceHandler implements ApiHandler {
 
         /**
          * Stage 1: finds the shards, and waits once for a partition that is moving to this broker. The source can learn of the
-         * switch first and redirect its producers here, and rejecting them would cost a backoff.
+         * switch first and redirect its producers here, and rejecting them would cost a backoff. Also waits for {@link
+         * PlacementChanges}.
          */
         private void route(boolean mayWait) {
             validated = image.get();
             topics = router.route(ctx, validated);
-            if (mayWait && TopicProduce.anyPartition(topics, PartitionProduce::arriving)) {
+            if (TopicProduce.anyPartition(topics, PartitionProduce::isHeld) && mayReroute()) {
+                shards.runtime().delayed(HOLD_POLL_MS, TimeUnit.MILLISECONDS).execute(pause(() -> route(mayWait)));
+            } else if (mayWait && TopicProduce.anyPartition(topics, PartitionProduce::arriving)) {
                 PartitionProduce first = partitions()
                         .filter(PartitionProduce::arriving)
                         .findFirst()
@@ -275,10 +281,7 @@ public final class ProduceHandler implements ApiHandler {
          * retry would follow its later batches.
          */
         private void followMoves() {
-            long ageMs = TimeUnit.NANOSECONDS.toMillis(shards.runtime().nowNs() - ctx.receivedNs());
-            if (partitions().noneMatch(p -> p.missedSwitch(image.get(), brokerId))
-                    || ageMs >= Math.min(MAX_REROUTE_MS, request().timeoutMs())
-                    || ctx.connection().eventLoop().isShuttingDown()) {
+            if (partitions().noneMatch(p -> p.missedSwitch(image.get(), brokerId)) || !mayReroute()) {
                 responder.respond(ctx, topics);
                 return;
             }
@@ -312,6 +315,12 @@ public final class ProduceHandler implements ApiHandler {
             } else {
                 onResults.run();
             }
+        }
+
+        private boolean mayReroute() {
+            long ageMs = TimeUnit.NANOSECONDS.toMillis(shards.runtime().nowNs() - ctx.receivedNs());
+            return ageMs < Math.min(MAX_REROUTE_MS, request().timeoutMs())
+                    && !ctx.connection().eventLoop().isShuttingDown();
         }
 
         private boolean checkQuickly() {

@@ -20,7 +20,12 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Authorizes a produce request, and finds the shard and the rules of each partition. Thread-safe. */
 record ProduceRouter(
-        int brokerId, TopicRules rules, Optional<SchemaValidator> schemas, Authorizer authorizer, LongSupplier wallMs) {
+        int brokerId,
+        TopicRules rules,
+        Optional<SchemaValidator> schemas,
+        Authorizer authorizer,
+        LongSupplier wallMs,
+        PlacementChanges placements) {
     static final short ACKS_ALL = -1;
     private static final short FIRST_VERSION_WITH_BATCHES = 3;
 
@@ -87,6 +92,8 @@ record ProduceRouter(
                 p.reject(error, message);
             } else if (data.index() < 0 || data.index() >= topic.get().partitionCount()) {
                 p.reject(Errors.UNKNOWN_TOPIC_OR_PARTITION, null);
+            } else if (settings.keyIndex() && placements.isSpreading(now, topic.get())) {
+                p.hold("not all brokers know the new partitions or partitioner of topic " + name + " yet; retry");
             } else {
                 p.routeTo(topic.get(), id, settings);
                 p.routeToStream(now, topic.get(), wallMs);

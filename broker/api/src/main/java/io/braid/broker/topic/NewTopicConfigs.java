@@ -11,8 +11,8 @@ import org.apache.kafka.common.config.TopicConfig;
 
 /** Checks the configs of new topics. It keeps the last result, because consecutive topics rarely differ. Thread-safe. */
 final class NewTopicConfigs {
-    /** @param compacted false if there are problems */
-    record Result(List<ConfigProblem> problems, boolean compacted) {}
+    /** Both flags are false if there are problems. */
+    record Result(List<ConfigProblem> problems, boolean compacted, boolean needsHistoryMark) {}
 
     private record Input(Map<String, String> own, Map<String, String> withRules, DynamicConfigs dynamic) {}
 
@@ -36,12 +36,14 @@ final class NewTopicConfigs {
         }
         List<ConfigProblem> problems = configs.check(own, input.withRules(), dynamic);
         if (!problems.isEmpty()) {
-            return new Result(problems, false); // Invalid configs can be large, so they are not kept.
+            return new Result(problems, false, false); // Invalid configs can be large, so they are not kept.
         }
         Result valid = new Result(
                 List.of(),
                 configs.effective(TopicKeys.CLEANUP, input.withRules(), dynamic)
-                        .contains(TopicConfig.CLEANUP_POLICY_COMPACT));
+                        .contains(TopicConfig.CLEANUP_POLICY_COMPACT),
+                configs.settings(input.withRules(), dynamic).keyIndex()
+                        && !input.withRules().containsKey(TopicKeys.KEY_HISTORY.name()));
         last = new Checked(input, valid);
         return valid;
     }

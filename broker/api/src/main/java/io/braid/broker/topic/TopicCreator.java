@@ -35,6 +35,8 @@ public final class TopicCreator {
 
     private static final int MAX_BYTES = 2 << 20;
 
+    private static final Configs HISTORY = Configs.of(Map.of(TopicKeys.KEY_HISTORY.name(), "true"));
+
     private final int nodeId;
     private final MetadataSource metadata;
     private final TopicConfigs configs;
@@ -96,7 +98,8 @@ public final class TopicCreator {
             // A manually created internal topic must not lose data such as committed offsets to time-based retention.
             overrides.putIfAbsent(TopicKeys.CLEANUP.name(), TopicConfig.CLEANUP_POLICY_COMPACT);
         }
-        boolean compacted = newConfigs.check(image, dynamic, name, overrides).compacted();
+        NewTopicConfigs.Result checked = newConfigs.check(image, dynamic, name, overrides);
+        Configs stored = checked.needsHistoryMark() ? Configs.of(overrides).over(HISTORY) : Configs.of(overrides);
         Uuid id = metadata.runtime().randomUuid();
         return new NewTopic(
                 image.metadataVersion() >= MetadataVersion.GROUP_STARTS ? CreationStamps.blank(id) : id,
@@ -104,8 +107,8 @@ public final class TopicCreator {
                 partitions,
                 replicationFactor,
                 Topic.isInternal(name),
-                compacted,
-                Configs.of(overrides));
+                checked.compacted(),
+                stored);
     }
 
     /** Returns the prefix rules that apply to a topic name, longest prefix first. */

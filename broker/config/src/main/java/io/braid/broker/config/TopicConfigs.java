@@ -10,7 +10,9 @@ import io.braid.protocol.keys.KeyPartitioner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -44,10 +46,19 @@ public final class TopicConfigs {
         return problems.isEmpty()
                 ? checkKeyIndex(own, false)
                         .or(() -> checkTogether(overrides, dynamic))
+                        .or(() -> checkTimeToLive(overrides, dynamic))
                         .or(() -> checkSafety(Map.of(), own))
                         .stream()
                         .toList()
                 : problems;
+    }
+
+    private Optional<ConfigProblem> checkTimeToLive(Map<String, String> overrides, DynamicConfigs dynamic) {
+        String seconds = overrides.get(StreamSettings.TTL_SECONDS);
+        return Optional.ofNullable(seconds)
+                .flatMap(text -> settings(overrides, dynamic)
+                        .expiresBefore(TimeUnit.SECONDS.toMillis(Long.parseLong(text.trim()))))
+                .map(reason -> new ConfigProblem(StreamSettings.TTL_SECONDS, seconds, reason));
     }
 
     /** Rejects the {@link UnsafeValues} that a change adds to the stored settings of a topic, rule or broker. */
@@ -252,6 +263,18 @@ public final class TopicConfigs {
                 Math.min(maxLagMs, effective(TopicKeys.SEGMENT_MS, overrides, dynamic)));
     }
 
+    /** Returns whether a topic has no time limit by default, because it was created for keys or as a stream. */
+    public static boolean keepsHistory(Map<String, String> own, List<PrefixRules.Rule> rules) {
+        return own.containsKey(StreamSettings.CONTENT_TYPE)
+                || own.containsKey(StreamSettings.TTL_SECONDS)
+                || Stream.concat(Stream.of(own), rules.stream().map(PrefixRules.Rule::settings))
+                        .map(settings -> settings.get(TopicKeys.KEY_HISTORY.name()))
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .map(TopicKeys.KEY_HISTORY.type()::parse)
+                        .orElse(false);
+    }
+
     private List<Synonym> synonyms(
             ConfigKey<?> key, Map<String, String> own, List<PrefixRules.Rule> rules, DynamicConfigs dynamic) {
         List<Synonym> synonyms = new ArrayList<>();
@@ -264,6 +287,11 @@ public final class TopicConfigs {
             }
         }
         synonyms.addAll(BrokerConfigs.inherited(key, node, dynamic));
+        if (key.equals(TopicKeys.RETENTION_MS)
+                && synonyms.get(0).source() == ConfigSource.DEFAULT
+                && keepsHistory(own, rules)) {
+            synonyms.add(0, new Synonym(key.name(), "-1", ConfigSource.DEFAULT));
+        }
         return synonyms;
     }
 }

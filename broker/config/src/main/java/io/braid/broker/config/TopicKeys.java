@@ -42,8 +42,8 @@ public final class TopicKeys {
                     + " records.");
     public static final ConfigKey<Long> RETENTION_MS = TopicDefaultKeys.LOG_RETENTION_MS.overriddenBy(
             "retention.ms",
-            "The minimum age at which records are deleted. The value -1 means no time limit. See also"
-                    + " segment.ms.");
+            "The minimum age at which records are deleted. The value -1 means no time limit, which is the default for"
+                    + " streams and with `key.history`. See also segment.ms.");
     public static final ConfigKey<Long> RETENTION_BYTES = TopicDefaultKeys.LOG_RETENTION_BYTES.overriddenBy(
             "retention.bytes",
             "The partition size above which the oldest records are deleted. A negative value means no"
@@ -178,13 +178,21 @@ public final class TopicKeys {
             "Whether each replica keeps an index from record keys to offsets, so that clients can read by key."
                     + " Existing records are indexed in the background. Views and internal topics have no index.");
 
+    public static final ConfigKey<Boolean> KEY_HISTORY = key(
+            TopicImage.KEY_HISTORY,
+            bool(),
+            "false",
+            "Whether records have no time limit unless the topic, a rule or the broker sets one. The broker sets this key"
+                    + " on a topic that has `key.index` when it is created.");
+
     public static final ConfigKey<KeyPartitioner> KEY_PARTITIONER = key(
             KeyPartitioner.CONFIG,
             oneOf(KeyPartitioner.class),
             KeyPartitioner.NONE.value(),
             "The function that assigns each key to one partition. The broker rejects a record in any other partition."
                     + " The Java client and franz-go use `murmur2`, librdkafka `crc32`, and Sarama `fnv1a`."
-                    + " While it is set, you cannot add partitions. It cannot be set in a rule.");
+                    + " While it names a function, you cannot add partitions. Set it to `none` to read a key that is in"
+                    + " several partitions in the order of its timestamps. It cannot be set in a rule.");
 
     static final ConfigKey<String> STREAM_CONTENT_TYPE = key(
             StreamSettings.CONTENT_TYPE,
@@ -222,7 +230,7 @@ public final class TopicKeys {
             RecordPart.KEY.strategyKey(),
             RecordPart.VALUE.strategyKey());
 
-    private static final List<ConfigKey<?>> READ_BY_KEY_KEYS = List.of(KEY_INDEX, KEY_PARTITIONER);
+    private static final List<ConfigKey<?>> READ_BY_KEY_KEYS = List.of(KEY_INDEX, KEY_HISTORY, KEY_PARTITIONER);
 
     private static final List<ConfigKey<?>> STREAM_KEYS =
             List.of(STREAM_CONTENT_TYPE, STREAM_TTL_SECONDS, STREAM_HAS_EXPIRY_TIME, STREAM_HAS_INITIAL_APPEND);

@@ -48,6 +48,14 @@ public record TopicSettings(
         Schema keySchema,
         Schema valueSchema) {
 
+    /** Returns why the topic cannot keep a record for a lifetime, if it cannot. */
+    public Optional<String> expiresBefore(long lifetimeMs) {
+        return delete && retentionMs >= 0 && retentionMs < lifetimeMs
+                ? Optional.of("exceeds retention.ms=" + retentionMs + ", which would delete the data earlier;"
+                        + " shorten it, or raise retention.ms")
+                : Optional.empty();
+    }
+
     /** The schema settings for keys or for values. An empty subject selects the topic's default subject. */
     public record Schema(
             RecordPart part, Optional<String> subject, SchemaValidation validation, SubjectStrategy strategy) {}

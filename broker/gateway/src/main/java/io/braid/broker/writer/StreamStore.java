@@ -55,6 +55,9 @@ public final class StreamStore {
         /** Returns whether an operator has configured the batch size for a topic name. */
         boolean hasSizeLimit(String topic);
 
+        /** Returns why a new topic could not keep its records for a lifetime, if it could not. */
+        Optional<String> expiresBefore(String topic, Map<String, String> configs, long lifetimeMs);
+
         /** Returns a handler that forwards requests to one broker. */
         RequestHandler broker(int id);
     }
@@ -126,14 +129,15 @@ public final class StreamStore {
             return denied(needed, name);
         }
         StreamSettings settings = new StreamSettings(contentType, ttlSeconds, expiresAtMs.isPresent(), appends);
-        StreamChange initial =
-                StreamChange.initial(expiresAtMs.isPresent() ? Math.max(0, expiresAtMs.getAsLong()) : -1, closed);
+        long expiryMs = expiresAtMs.isPresent() ? Math.max(0, expiresAtMs.getAsLong()) : -1;
+        StreamChange initial = StreamChange.initial(expiryMs, closed);
         return lookUp(from, name)
-                .thenCompose(known ->
-                        create(from, new Creation(name, settings, initial, values), known, MAX_CREATE_ATTEMPTS));
+                .thenCompose(known -> create(
+                        from, new Creation(name, settings, expiryMs, initial, values), known, MAX_CREATE_ATTEMPTS));
     }
 
-    private record Creation(String name, StreamSettings settings, StreamChange initial, List<byte[]> values) {}
+    private record Creation(
+            String name, StreamSettings settings, long expiresAtMs, StreamChange initial, List<byte[]> values) {}
 
     private CompletableFuture<StreamResult> create(
             Sender from, Creation creation, Optional<TopicImage> known, int attemptsLeft) {
@@ -161,6 +165,12 @@ public final class StreamStore {
         Map<String, String> configs = creation.settings().toConfigs();
         if (!node.hasSizeLimit(creation.name())) {
             configs.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, DEFAULT_MAX_MESSAGE_BYTES);
+        }
+        if (creation.settings().hasExpiryTime()) { // CreateTopics checks a time to live.
+            long lifetimeMs = creation.expiresAtMs() - metadata.runtime().wallMs();
+            node.expiresBefore(creation.name(), configs, lifetimeMs).ifPresent(reason -> {
+                throw Errors.INVALID_CONFIG.exception("the time until the stream expires " + reason);
+            });
         }
         return configs;
     }

@@ -22,6 +22,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -139,6 +141,11 @@ class StreamDeletionTest implements MetadataSource, StreamStore.Node {
     @Override
     public CompletableFuture<?> deleteExpired(TopicImage topic) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<String> expiresBefore(String topic, Map<String, String> configs, long lifetimeMs) {
+        return Optional.empty();
     }
 
     @Override

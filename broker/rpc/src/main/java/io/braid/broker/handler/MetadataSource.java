@@ -40,6 +40,11 @@ public interface MetadataSource {
         return new ReadBarrier(this).await();
     }
 
+    /** Returns a metadata version that every unfenced broker has applied. It trails by a heartbeat or two. */
+    default long appliedByAll() {
+        return image().version();
+    }
+
     /** Notifies the listener of every later image, in order and on one thread. The listener must not block. */
     default void onImage(ImageListener listener) {}
 

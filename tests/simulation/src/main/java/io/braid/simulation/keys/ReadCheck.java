@@ -128,6 +128,7 @@ final class ReadCheck implements Runnable {
                 !read.placements().allMatch(KeyPlacement::hasHomes)
                         || query.partition() != KeyQuery.ALL_PARTITIONS
                         || page.pending()
+                        || page.next().trail().broken()
                         || (query.backward() ? !fromEnd || (page.more() && returned.isEmpty()) : page.more()),
                 VERSION,
                 () -> "it is missing");

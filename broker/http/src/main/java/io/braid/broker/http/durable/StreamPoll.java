@@ -39,7 +39,11 @@ record StreamPoll(Call call, StreamSource source, ReadRequest request) {
         return subscription
                 .next(deadlineMs - nowMs())
                 .thenCompose(page -> awaitData(
-                        subscription, page.map(one -> source.chunk(one, true)).orElse(latest), deadlineMs));
+                        subscription,
+                        page.map(one -> source.chunk(one, true))
+                                .map(next -> latest.partial() ? next.after(latest) : next)
+                                .orElse(latest),
+                        deadlineMs));
     }
 
     private Response toResponse(Chunk chunk) {
@@ -48,6 +52,9 @@ record StreamPoll(Call call, StreamSource source, ReadRequest request) {
         headers.put("cache-control", "no-store"); // a cached copy would outlive tokens and erasure
         if (chunk.upToDate()) {
             headers.put("stream-up-to-date", "true");
+        }
+        if (chunk.partial()) {
+            headers.put("stream-partial", "true");
         }
         if (live && !chunk.closed()) {
             headers.put(

@@ -60,7 +60,7 @@ final class StreamSource {
         return start(request).thenCompose(from -> {
             if (request.fromEnd() || request.mode() != ReadRequest.Mode.CATCH_UP || settings.expires()) {
                 return touch().thenCompose(end -> request.fromEnd() || from.equals(end)
-                        ? CompletableFuture.completedFuture(chunk(Chunk.NO_DATA, end, true))
+                        ? CompletableFuture.completedFuture(chunk(Chunk.NO_DATA, end, true, false))
                         : read(from).thenApply(page -> chunk(page, resumes)));
             }
             return read(from)
@@ -159,18 +159,20 @@ final class StreamSource {
                 format,
                 shared ->
                         format.join(shared.records().stream().map(Record::value).toList()));
+        boolean partial = !resumes && page.overtaken();
         return page.oversized().isEmpty()
-                ? chunk(body, page.nextPosition(), page.atEnd())
-                : chunk(body, page.positionAt(page.oversized().get(0).offset()), false);
+                ? chunk(body, page.nextPosition(), page.atEnd(), partial)
+                : chunk(body, page.positionAt(page.oversized().get(0).offset()), false, partial);
     }
 
-    private Chunk chunk(byte[] body, Position next, boolean atEnd) {
+    private Chunk chunk(byte[] body, Position next, boolean atEnd, boolean partial) {
         boolean closed = next.offset() >= finalOffset;
         return new Chunk(
                 body,
                 new StreamOffset(new Position(Math.min(next.offset(), finalOffset), next.epoch()), topic.id()),
                 closed || atEnd,
-                closed);
+                closed,
+                partial);
     }
 
     private static HttpError outOfRange(String problem) {

@@ -9,6 +9,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.limit.ConcurrencyLimiter;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -61,13 +62,12 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
     }
 
     boolean usesIndex() {
-        // The starts at the end select few records of any key.
         boolean start =
                 switch (query.start().kind()) {
                     case EARLIEST, TIME -> true;
-                    case OFFSET, POSITIONS -> !query.scans();
+                    case OFFSET, POSITIONS, LAST -> !query.scans();
                     case KEY_CURSOR -> !query.start().fromSource();
-                    case LATEST, LAST, CURSOR -> false;
+                    case LATEST, CURSOR -> false;
                 };
         ClusterImage image = cluster.image();
         return start
@@ -81,7 +81,8 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
         String subject = RecordPart.KEY
                 .configuredSubject(image.settings(topic))
                 .orElse(RecordPart.KEY.defaultSubject(topic.name()));
-        return image.schemas().subject(subject).isPresent();
+        return image.schemas().subject(subject).isPresent()
+                || RecordPart.KEY.strategy(image.settings(topic)) != RecordPart.KEY.strategy(Map.of());
     }
 
     /** Returns whether the filter could match a key that has a schema of another subject, or Kafka Connect's envelope. */

@@ -13,15 +13,15 @@ import io.braid.protocol.json.JsonBody;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -144,7 +144,8 @@ final class KeyReading {
                 return CompletableFuture.completedFuture(
                         history(forward.keys().get(0), reversed(newest, count), false, limit));
             }
-            return readings.submit(call.holder(), () -> rewind(backward, newest.page(), count)
+            KeyPage page = ordered(newest.page(), forward.keys().get(0));
+            return readings.submit(call.holder(), () -> rewind(backward, page, count)
                     .thenCompose(first -> readPage(
                             forward.from(first), all -> history(forward.keys().get(0), all.get(0), false, limit))));
         });
@@ -162,14 +163,23 @@ final class KeyReading {
     /** Turns up to {@code count} records of a backward page from the end into the last page of a forward read. */
     private static Found reversed(Found newest, int count) {
         KeyPage page = newest.page();
-        Map<Integer, Long> end = new TreeMap<>(page.next().offsets());
-        newest.records().forEach(record -> end.merge(record.partition(), record.offset() + 1, Math::max));
         List<IndexedRecord> records = new ArrayList<>(
                 newest.records().subList(0, Math.min(count, newest.records().size())));
         Collections.reverse(records);
-        KeyPosition next = page.next().at(end);
         return new Found(
-                new KeyPage(List.of(), next, false, page.pending(), false, page.truncated(), page.version(), -1, -1),
+                new KeyPage(
+                        List.of(),
+                        page.afterNewest(),
+                        false,
+                        page.pending(),
+                        false,
+                        page.truncated(),
+                        page.erased(),
+                        page.lacksNewest(count),
+                        page.unordered() && count > 0,
+                        page.version(),
+                        -1,
+                        -1),
                 records);
     }
 
@@ -181,15 +191,14 @@ final class KeyReading {
             }
             records.add(stored(record));
         }
-        KeyPage page = found.page();
+        KeyPage page = ordered(found.page(), key);
         boolean all = records.size() == found.records().size();
-        KeyPosition next = all ? page.next() : page.next().at(found.positionAfter(records.size(), backward));
+        KeyPosition next = all ? page.next() : page.within(found.positionAfter(records.size(), backward));
         Optional<String> version = all || backward ? page.version().map(KeyVersion::toString) : Optional.empty();
         Fields fields = Fields.of("records", RecordJson.of(records, format))
                 .with("cursor", next.toText(key))
                 .with("end", all && !page.more());
-        Response response =
-                Response.json(withState(fields, version, page).withIf(page.truncated(), "logTruncated", true));
+        Response response = Response.json(withState(fields, version, page, page.partial()));
         return version.isPresent() ? response.with("etag", '"' + version.get() + '"') : response;
     }
 
@@ -212,16 +221,28 @@ final class KeyReading {
             JsonBody record = found.records().isEmpty()
                     ? null
                     : RecordJson.of(stored(found.records().get(0)), format);
-            Optional<String> version = found.page().version().map(KeyVersion::toString);
-            rows.add(withState(Fields.of("key", key).with("record", record), version, found.page()));
+            KeyPage page = ordered(found.page(), keys.get(rows.size()));
+            Optional<String> version = page.version().map(KeyVersion::toString);
+            rows.add(withState(Fields.of("key", key).with("record", record), version, page, page.lacksNewest(1)));
         }
         return Fields.of("keys", rows).with("end", rows.size() == keys.size());
     }
 
-    private static Fields withState(Fields fields, Optional<String> version, KeyPage page) {
+    private KeyPage ordered(KeyPage page, byte[] key) {
+        try {
+            return page.requireOrder(topic.name(), key);
+        } catch (KeyReadException e) {
+            throw new HttpError(HttpResponseStatus.CONFLICT, "KEY_ORDER_UNKNOWN", e.getMessage());
+        }
+    }
+
+    private static Fields withState(Fields fields, Optional<String> version, KeyPage page, boolean partial) {
         return fields.with("version", version)
                 .withIf(page.pending(), "openTransaction", true)
-                .withIf(page.overtaken(), "overtaken", true);
+                .withIf(page.overtaken(), "overtaken", true)
+                .withIf(page.truncated(), "logTruncated", true)
+                .withIf(page.erased(), "erased", true)
+                .withIf(partial, "partial", true);
     }
 
     private StoredRecord stored(IndexedRecord record) {

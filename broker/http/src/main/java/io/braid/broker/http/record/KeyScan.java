@@ -68,6 +68,13 @@ final class KeyScan {
             scan.next.putAll(start.positions());
             scan.fromMs = byTime ? Math.max(0, start.number()) : start.cursor().fromMs();
             scan.fromStart = scan.next.isEmpty() && scan.fromMs == KeyQuery.NO_TIME;
+        } else if (start.kind() == RecordQuery.StartKind.LAST) {
+            RecordQuery.Start earliest = RecordQuery.Start.at(RecordQuery.StartKind.EARLIEST, 0);
+            return RecordReading.range(partitions, earliest, query.partitions()).thenCompose(range -> {
+                scan.next.putAll(range.ends());
+                scan.ends.putAll(range.ends());
+                return scan.rewind(start.number());
+            });
         } else if (query.selection().size() == 1 && !byTime && !start.fromSource() && !reportsStart) {
             int partition = query.selection().first();
             scan.next.put(partition, start.positions().getOrDefault(partition, start.number()));
@@ -84,6 +91,26 @@ final class KeyScan {
         return CompletableFuture.completedFuture(scan);
     }
 
+    /** Moves the position back by a number of the key's records. */
+    private CompletableFuture<KeyScan> rewind(long count) {
+        if (count <= 0 || fromStart) {
+            return CompletableFuture.completedFuture(this);
+        }
+        KeyQuery backward = KeyQuery.history(topic.name(), key, 1)
+                .backward(true)
+                .from(new KeyPosition(topic.id(), next))
+                .withLimits((int) Math.min(count, MAX_FILTERED_RECORDS), KeySource.SMALL_BYTES);
+        return source.read(backward)
+                .thenComposeAsync(
+                        result -> {
+                            KeyPage page = result.page();
+                            next.replaceAll(page.next().offsets()::getOrDefault);
+                            fromStart = !page.more();
+                            return rewind(count - page.records().size());
+                        },
+                        decoder::runFilter);
+    }
+
     /** Returns whether any partition has a record with exactly this key. Fails if the index cannot be used. */
     CompletableFuture<Boolean> keyExists() {
         return source.read(KeyQuery.latest(topic.name(), List.of(key)))
@@ -98,6 +125,10 @@ final class KeyScan {
             // Deletions in the partitions that are not selected must not cause a warning.
             IntStream.range(0, topic.partitionCount())
                     .forEach(partition -> position.putIfAbsent(partition, Long.MAX_VALUE));
+        } else if (query.selection().size() > 1 && !position.isEmpty()) {
+            topic.keyPlacement().likelyPartitions(key).stream()
+                    .filter(partition -> !query.selection().contains(partition))
+                    .forEach(partition -> position.put(partition, Long.MAX_VALUE));
         }
         KeyQuery read = new KeyQuery(
                 topic.name(),

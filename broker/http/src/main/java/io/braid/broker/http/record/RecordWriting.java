@@ -56,6 +56,9 @@ final class RecordWriting {
     private Optional<Position> actualEnd = Optional.empty();
     private int leaderEpoch = Position.NO_EPOCH;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
+    /** Whether the key was required to be absent, although deleted records may have had it. */
+    private boolean mayHaveExisted;
+
     private final List<Written> records = new ArrayList<>();
 
     /** The sender of a request, and the writer that serves it. */
@@ -283,6 +286,11 @@ final class RecordWriting {
         }
         leaderEpoch = LeaderEpochTag.in(response);
         Optional<HttpError> error = errorOf(batch, response);
+        mayHaveExisted = error.isEmpty()
+                && response.logStartOffset() > 0
+                && expectedVersion
+                        .filter(version -> version.offset() == KeyVersion.NO_RECORD)
+                        .isPresent();
         for (int i = 0; i < batch.size(); i++) {
             Written one = batch.get(i);
             one.error = error;
@@ -338,7 +346,9 @@ final class RecordWriting {
         }
         Response response = Response.json(
                 rejection.map(HttpError::status).orElse(HttpResponseStatus.OK),
-                Fields.of("error", rejection.map(HttpError::fields)).with("records", records));
+                Fields.of("error", rejection.map(HttpError::fields))
+                        .with("records", records)
+                        .withIf(mayHaveExisted, "partial", true));
         Optional<String> etag =
                 rejection.isEmpty() && isOnePartition() && !records.get(0).duplicate ? etag() : Optional.empty();
         return etag.map(value -> response.with("etag", value)).orElse(response);

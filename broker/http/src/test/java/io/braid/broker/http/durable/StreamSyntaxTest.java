@@ -179,7 +179,7 @@ class StreamSyntaxTest {
     @Test
     void textStaysInsideItsEvent() {
         fuzz(() -> combine("\n", "\r", " ", "event: control", "data:", "id:1", ":", "\0", "\u2028", "🙂"), text -> {
-            byte[] encoded = new Chunk(text.getBytes(UTF_8), OFFSET, true, false).events(StreamFormat.TEXT, 1);
+            byte[] encoded = new Chunk(text.getBytes(UTF_8), OFFSET, true, false, false).events(StreamFormat.TEXT, 1);
             List<String> lines = new String(encoded, UTF_8).lines().toList();
             assertThat(lines)
                     .filteredOn(line -> !line.startsWith("data:"))

@@ -2,6 +2,8 @@ package io.braid.broker.mirror.sync;
 
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.ConfigProblem;
+import io.braid.broker.config.TopicConfigs;
+import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.config.TopicKeys;
 import io.braid.broker.config.UnsafeValues;
 import io.braid.broker.config.ViewRecords;
@@ -80,6 +82,10 @@ public final class SettingRules {
     public static Translation translate(
             SourceTopic.Settings source, Function<ConfigKey<?>, Object> defaults, int replicas) {
         Map<String, String> values = new TreeMap<>(source.inherited());
+        if (TopicConfigs.keepsHistory(source.own(), List.of()) || TopicConfigs.keepsHistory(values, List.of())) {
+            // The feed reports the source broker's default, which does not apply to this topic.
+            values.replace(TopicKeys.RETENTION_MS.name(), TopicDefaultKeys.LOG_RETENTION_MS.defaultText(), "-1");
+        }
         values.putAll(source.own());
         replaceTimestampDifference(values);
         Map<String, String> settings = new TreeMap<>();

@@ -55,6 +55,14 @@ class TopicSyncTest {
     }
 
     @Test
+    void copyOfAHistoryDoesNotGetTheDefaultTimeLimitOfTheSource() {
+        cluster.put("a.keys", 1, Map.of("key.history", "true"), Map.of("retention.ms", "604800000"));
+
+        assertThat(cluster.syncTopics()).isEmpty();
+        assertThat(configs("a.keys")).containsEntry("retention.ms", "-1");
+    }
+
+    @Test
     void settingsThatCannotApplyAreReportedAndTheTopicIsStillCopied() {
         Map<String, String> own = Map.of(
                 "remote.storage.enable",

@@ -19,10 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterAll;
@@ -94,6 +97,8 @@ class DurableStreamsTest {
 
         deleteRecords("trimmed", 2);
         assertThat(http.get(ROOT + "trimmed", "if-none-match", tag).text()).isEqualTo("[3]");
+        assertThat(http.get(ROOT + "trimmed").header("stream-partial")).isEqualTo("true");
+        assertThat(http.get(ROOT + "trimmed?offset=-1&live=sse").text()).contains("\"partial\":true");
         for (String live : List.of("false", "long-poll", "sse")) {
             assertThat(http.get(ROOT + "trimmed?live=" + live + "&offset=" + first)
                             .status())
@@ -275,6 +280,31 @@ class DurableStreamsTest {
 
         assertThat(http.send("PUT", ROOT + "user/2", "").error()).isEqualTo("POLICY_VIOLATION");
         write("PUT", "guest/1", "");
+    }
+
+    @Test
+    void streamKeepsItsDataForItsLifetimeOrIsRejected() throws Exception {
+        write("PUT", "year", "1", "stream-ttl", "31536000");
+        assertThat(http.get(ROOT + "year").header("stream-partial")).isEmpty();
+        var year = new ConfigResource(ConfigResource.Type.TOPIC, "year");
+        assertThat(admin.describeConfigs(List.of(year))
+                        .all()
+                        .get()
+                        .get(year)
+                        .get("retention.ms")
+                        .value())
+                .isEqualTo("-1");
+
+        var minute = new AlterConfigOp(new ConfigEntry("retention.ms", "60000"), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "brief.*"), List.of(minute)))
+                .all()
+                .get();
+        assertRejected(http.send("PUT", ROOT + "brief/a", "", "stream-ttl", "61"), 400, "retention.ms=60000");
+        assertRejected(
+                http.send("PUT", ROOT + "brief/a", "", "stream-expires-at", "2200-01-01T00:00:00Z"),
+                400,
+                "retention.ms=60000");
+        write("PUT", "brief/a", "1", "stream-ttl", "60");
     }
 
     @Test

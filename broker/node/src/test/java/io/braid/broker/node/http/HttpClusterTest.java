@@ -85,7 +85,7 @@ class HttpClusterTest {
 
     /** Appends to a key through each node in turn, and reads a key that is in every partition. */
     private static void useKeys(TestCluster<TestNode> cluster, List<TestHttpClient> nodes) throws Exception {
-        cluster.createTopic("keyed", PARTITIONS, Map.of("key.index", "true"));
+        cluster.createTopic("keyed", PARTITIONS, Map.of("key.index", "true", "key.partitioner", "none"));
         cluster.awaitInSync("keyed", 3);
         String topic = "/v1/topics/keyed";
         for (int partition = 0; partition < PARTITIONS; partition++) {

@@ -19,10 +19,14 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,8 +39,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests reads and appends by key over HTTP, and that key filters find the same records with and without an index. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HttpKeysTest {
-    private static final String INDEX = "'key.index': 'true'";
-    private static final String PLACED = INDEX + ", 'key.partitioner': 'murmur2'";
+    private static final String BARE = "'key.index': 'true'";
+    private static final String INDEX = BARE + ", 'key.partitioner': 'none'";
+    private static final String PLACED = BARE + ", 'key.partitioner': 'murmur2'";
     private static final long T0 = System.currentTimeMillis() - 3_600_000;
 
     private TestNode node;
@@ -165,7 +170,7 @@ class HttpKeysTest {
             queries.add("key=a&partition=1-2&limit=1000");
         }
         if (partitions < 300) {
-            queries.addAll(List.of("key=a&from=0:150&limit=1000", "key=a&from=last:10", "key=a&from=latest"));
+            queries.addAll(List.of("key=a&from=0:150&limit=1000", "key=a&from=latest"));
         }
 
         for (String query : queries) {
@@ -181,6 +186,17 @@ class HttpKeysTest {
                     .hasSizeGreaterThan(190)
                     .containsExactlyElementsOf(
                             ok(http.get(indexed + "/records?key=a&limit=1000")).get("records"));
+        }
+        if (partitions < 300) {
+            assertThat(values(indexed + "/records?key=a&from=last:190&limit=1000"))
+                    .containsExactlyInAnyOrderElementsOf(values(indexed + "/keys/a?from=last:190"))
+                    .hasSize(190);
+            assertThat(ok(http.get(indexed + "/records?key=a&from=last:999&limit=1000"))
+                            .get("start")
+                            .asBoolean())
+                    .isTrue();
+            assertThat(values(indexed + "/records?key=a&partition=0&from=last:2"))
+                    .hasSize(2);
         }
         JsonNode rare = ok(http.get(indexed + "/records?key=missing"));
         assertThat(rare.get("scannedRecords").asInt()).as("the index is used").isZero();
@@ -722,5 +738,154 @@ class HttpKeysTest {
         assertThat(ok(http.get(topic + "/records?key=a&from=earliest&partition=0,1"))
                         .has("warnings"))
                 .isFalse();
+    }
+
+    private static List<String> flags(JsonNode page) {
+        return List.of("overtaken", "erased", "partial", "version").stream()
+                .filter(page::has)
+                .toList();
+    }
+
+    private JsonNode after(String key, JsonNode page) throws Exception {
+        Reply next = http.get(key + "?from=" + page.get("cursor").asText());
+        assertThat(next.header("etag").isEmpty()).isEqualTo(!ok(next).has("version"));
+        return next.json();
+    }
+
+    private void patch(String topic, String body) throws Exception {
+        Reply reply = http.send("PATCH", topic, body);
+        assertThat(reply.status()).as(reply.text()).isEqualTo(204);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "4, false", "40, true"})
+    void readsSayThatTheyMayBePartialAfterADeletion(int partitions, boolean placedLater) throws Exception {
+        String topic = create("partial-" + partitions, partitions, placedLater ? INDEX : PLACED);
+        String key = topic + "/keys/a";
+        JsonNode unplaced = ok(http.get(key));
+        if (placedLater) {
+            patch(topic, "{'settings': {'key.partitioner': 'murmur2'}}");
+            assertThat(flags(after(key, unplaced))).containsExactly("partial");
+        }
+        int home = 0;
+        for (int i = 0; i < 5; i++) {
+            home = ok(http.post(key, "{'value': " + i + ", 'timestamp': " + (T0 + i) + "}"))
+                    .at("/records/0/partition")
+                    .asInt();
+        }
+        JsonNode behind = ok(http.get(key + "?limit=1"));
+        JsonNode current = ok(http.get(key));
+        assertThat(flags(current)).containsExactly("version");
+
+        ok(http.send("DELETE", topic + "/records?before=2&partition=" + home, ""));
+
+        for (String query : List.of("", "?direction=backward", "?from=last:4", "?from=time:" + T0)) {
+            assertThat(flags(ok(http.get(key + query)))).as(query).containsExactly("partial", "version");
+        }
+        for (String query : List.of("?from=latest", "?from=last:3", "?from=time:" + (T0 + 4))) {
+            assertThat(flags(ok(http.get(key + query)))).as(query).containsExactly("version");
+        }
+        JsonNode lastPage = after(key, ok(http.get(key + "?limit=1")));
+        assertThat(flags(lastPage)).containsExactly("partial", "version");
+        assertThat(flags(after(key, lastPage))).containsExactly("version");
+        assertThat(flags(after(key, current))).containsExactly("version");
+        JsonNode overtaken = after(key, behind);
+        assertThat(flags(overtaken)).containsExactly("overtaken", "partial");
+        assertThat(flags(after(key, overtaken))).containsExactly("partial");
+        assertThat(flags(ok(http.post(topic + "/latest", "{'keys': ['a']}")).at("/keys/0")))
+                .containsExactly("version");
+        ok(http.send("DELETE", topic + "/records?before=latest", ""));
+        assertThat(flags(
+                        ok(http.post(topic + "/latest", "{'keys': ['a', 'b']}")).at("/keys/0")))
+                .containsExactly("partial", "version");
+        assertThat(flags(ok(http.post(key, "{'value': 0}", "if-none-match", "*"))))
+                .containsExactly("partial");
+    }
+
+    @Test
+    void cursorFromBeforeAnErasureNeverYieldsAVersion() throws Exception {
+        String key = create("erased", 4, PLACED) + "/keys/ann";
+        ok(http.post(key, "{'records': [{'value': 100}, {'value': -1}]}"));
+        List<JsonNode> earlier = new ArrayList<>();
+        for (String query : List.of("", "?limit=1", "?from=latest", "?from=last:1", "?from=time:0s")) {
+            earlier.add(ok(http.get(key + query)));
+        }
+
+        assertThat(http.post("/v1/erasures", "{'topic': 'erased', 'keys': ['ann']}")
+                        .status())
+                .isBetween(200, 202);
+        Waits.await("the key is erased").until(() -> values(key).isEmpty());
+        JsonNode fresh = ok(http.get(key));
+        ok(http.post(key, "{'value': 5}", "if-none-match", "*"));
+
+        for (JsonNode page : earlier) {
+            JsonNode next = after(key, page);
+            assertThat(flags(next)).containsExactly("erased", "partial");
+            assertThat(flags(after(key, next))).containsExactly("partial");
+        }
+        assertThat(flags(fresh)).containsExactly("version");
+        assertThat(flags(after(key, after(key, fresh)))).containsExactly("version");
+    }
+
+    @Test
+    void keyInSeveralPartitionsIsReadOnlyOnceAnOrderIsChosen() throws Exception {
+        String topic = create("unordered", 4, BARE);
+        ok(http.post(
+                topic + "/records", "{'key': 'a', 'value': 'placed', 'partition': 0, 'timestamp': " + (T0 + 1) + "}"));
+        assertThat(values(topic + "/keys/a")).containsExactly("placed");
+        ok(http.post(topic + "/records", "{'key': 'a', 'value': 'paid', 'partition': 1, 'timestamp': " + T0 + "}"));
+
+        for (Reply reply : List.of(
+                http.get(topic + "/keys/a?limit=1"),
+                http.get(topic + "/keys/a?from=last:1"),
+                http.post(topic + "/latest", "{'keys': ['a']}"))) {
+            assertThat(reply.status()).as(reply.text()).isEqualTo(409);
+            assertThat(reply.text()).contains("KEY_ORDER_UNKNOWN", "key.partitioner");
+        }
+        assertThat(values(topic + "/records?key=a")).hasSize(2);
+        patch(topic, "{'settings': {'key.partitioner': 'none'}}");
+        assertThat(values(topic + "/keys/a")).containsExactly("paid", "placed");
+    }
+
+    private String retentionOf(String topic) throws Exception {
+        for (JsonNode setting : ok(http.get("/v1/topics/" + topic)).get("settings")) {
+            if (setting.get("key").asText().equals("retention.ms")) {
+                return setting.get("value").asText();
+            }
+        }
+        return "";
+    }
+
+    @Test
+    void topicThatIsCreatedForKeysKeepsItsRecordsUntilARetentionIsChosen() throws Exception {
+        var rule = new ConfigResource(ConfigResource.Type.TOPIC, "kept.*");
+        try (var admin = node.admin();
+                var producer = node.producer()) {
+            create("kept.pipeline", 1, "");
+            admin.incrementalAlterConfigs(Map.of(rule, List.of(set("key.index", "true"))))
+                    .all()
+                    .get();
+            create("kept.ruled", 1, "");
+            producer.send(new ProducerRecord<>("kept.automatic", new byte[1])).get();
+            create("explicit", 1, BARE);
+            create("chosen", 1, BARE + ", 'retention.ms': '5000'");
+            patch(create("indexed-later", 1, ""), "{'settings': {" + BARE + "}}");
+
+            for (String topic : List.of("kept.ruled", "kept.automatic", "explicit")) {
+                assertThat(retentionOf(topic)).as(topic).isEqualTo("-1");
+            }
+            for (String topic : List.of("kept.pipeline", "indexed-later")) {
+                assertThat(retentionOf(topic)).as(topic).isEqualTo("604800000");
+            }
+            assertThat(retentionOf("chosen")).isEqualTo("5000");
+            admin.incrementalAlterConfigs(Map.of(rule, List.of(set("retention.ms", "9000"))))
+                    .all()
+                    .get();
+            assertThat(retentionOf("kept.automatic")).isEqualTo("9000");
+        }
+    }
+
+    private static AlterConfigOp set(String key, String value) {
+        return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
     }
 }

@@ -128,7 +128,8 @@ class StreamTruncationTest {
             byte[] key = {'k'};
             String[] history = keptPages.get(keptPages.size() - 1).split("=", 2);
             KeyPosition kept = KeyPosition.parse(history[1], key);
-            String ofLaterEpoch = new KeyPosition(kept.topicId(), kept.offsets(), Map.of(0, 999)).toText(key);
+            String ofLaterEpoch =
+                    new KeyPosition(kept.topicId(), kept.offsets(), Map.of(0, 999), kept.trail()).toText(key);
             assertThat(awaitPage(history[0] + "=" + ofLaterEpoch).text()).contains("logTruncated", "kept");
             for (String id : List.of(keptId, keptId + "&key=k", keptId.substring(0, keptId.indexOf('~')), "0:1")) {
                 assertThat(readUntil(follow(http, "lastEventId=" + id), "final"))

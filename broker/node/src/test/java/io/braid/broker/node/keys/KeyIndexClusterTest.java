@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -78,6 +79,29 @@ class KeyIndexClusterTest {
         new TestMoves(cluster.node(1)).move(topic, 0);
         write(200, 10, "lz4");
         awaitHistory(1, 0, 1200);
+    }
+
+    @Test
+    void addedPartitionsAcceptKeysOnlyOnceEveryBrokerKnowsThem() throws Exception {
+        cluster.createTopic(topic, 1, Map.of("key.index", "true"));
+        cluster.admin()
+                .createPartitions(Map.of(topic, NewPartitions.increaseTo(4)))
+                .all()
+                .get();
+
+        try (var producer = cluster.node(1).producer()) {
+            for (int partition = 1; partition < 4; partition++) {
+                producer.send(new ProducerRecord<>(topic, partition, new byte[1], new byte[1]))
+                        .get();
+            }
+        }
+
+        for (int node : NODES) {
+            assertThat(new TestHttpClient(cluster.node(node).adminAddress())
+                            .get("/v1/topics/" + topic + "/keys/%00")
+                            .text())
+                    .contains("KEY_ORDER_UNKNOWN");
+        }
     }
 
     @Test
