@@ -41,14 +41,14 @@ final class Accidents {
 
     /** Lets a node fall behind the archive, and then damages the objects that its outdated logs can repair. */
     SimProcess.Task strikeDuringOutage(Machine machine, SeededRandom random) throws Exception {
+        List<String> repairable = bucket.keysWith(".segment").stream()
+                .filter(key -> archives.replicasOf(key).stream()
+                        .anyMatch(replica -> replica.machine() == machine && replica.canRepair(key)))
+                .toList();
         machine.stop();
         Thread.sleep(random.between(4_000, 10_000));
         return () -> {
-            damage(
-                    bucket.keysWith(".segment"),
-                    key -> archives.replicasOf(key).stream()
-                            .anyMatch(replica -> replica.machine() == machine && replica.canRepair(key)),
-                    random);
+            damage(bucket.keysWith(".segment"), repairable::contains, random);
             machine.start();
         };
     }

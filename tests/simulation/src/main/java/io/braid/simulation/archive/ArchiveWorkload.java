@@ -101,7 +101,7 @@ public final class ArchiveWorkload extends Actor implements Workload {
                 new Action("store outage", 6, store::outage),
                 new Action("frequent store faults", 8, store::storm),
                 new Action("damage objects", 25, accidents::strike),
-                new Outages(cluster).overlapping("damage objects during an outage", 15, accidents::strikeDuringOutage),
+                new Outages(cluster).overlapping("damage objects during an outage", 40, accidents::strikeDuringOutage),
                 new Action("trim archived records", 40, trimmed::trim),
                 new Action("change local retention", 10, this::changeLocalRetention),
                 new Action(
