@@ -66,7 +66,9 @@ final class MixTopics {
         create(admin, AdminCalls.topic(JOBS, JOBS_PARTITIONS));
         create(admin, AdminCalls.topic(KEPT_LOG, KEPT_PARTITIONS));
         create(admin, AdminCalls.topic(EXPIRING_LOG, 16));
-        create(admin, AdminCalls.view(ALL_VIEW, PREFIX));
+        create(
+                admin,
+                AdminCalls.view(ALL_VIEW, PREFIX).configs(Map.of("view.of", PREFIX, "view.reordering.enable", "true")));
         create(admin, AdminCalls.view(EXPIRING_VIEW, EXPIRING));
         create(
                 admin,

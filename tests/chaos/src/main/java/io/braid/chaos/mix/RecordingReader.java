@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Reads all partitions of a view or topic from offset 0. Each advance of a position becomes a {@code read} event with the range
@@ -61,7 +63,17 @@ final class RecordingReader implements AutoCloseable {
     }
 
     void poll() {
-        ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+        ConsumerRecords<byte[], byte[]> records;
+        try {
+            records = consumer.poll(POLL);
+        } catch (IllegalStateException e) {
+            // A view reports expired records and added partitions once. The checker verifies what the reader skips.
+            if (Stream.of(Errors.POSITION_OUT_OF_RANGE, Errors.INVALID_PARTITIONS)
+                    .noneMatch(error -> String.valueOf(e.getMessage()).contains("error code " + error.code()))) {
+                throw e;
+            }
+            return;
+        }
         long atMs = history.nowMs();
         records.nextOffsets().forEach((partition, next) -> {
             Map<String, Object> fields = fields(records.records(partition));

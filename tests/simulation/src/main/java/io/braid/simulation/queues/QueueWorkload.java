@@ -72,7 +72,7 @@ public final class QueueWorkload extends Actor implements Workload {
         deadLetters.start();
         // Only one group reads the shared topics, and in large deliveries, because they have most of the records.
         List<TopicHistory> shared = cluster.ledger.shared();
-        cluster.createTopic(VIEW, -1, "view.of=" + (viewsShared ? "app." : Jobs.PREFIX));
+        cluster.createTopic(VIEW, -1, "view.of=" + (viewsShared ? "app." : Jobs.PREFIX), "view.reordering.enable=true");
         add("queue.view", viewsShared ? shared : jobs.topics, Optional.of(VIEW));
         add(
                 "queue.topics",
