@@ -57,6 +57,10 @@ public enum MemoryShare {
     STORED_COORDINATORS(CEILING, "Stored coordinator state that a broker loads", percent(60)),
     STORED_BATCH(CEILING, "Decompression of one batch in Braid's consumer", percent(25)),
     PATTERN_MATCHES(CEILING, "Topic names while a group resolves a pattern", fraction(1, 8)),
+    DECODED_PAGES(
+            CEILING,
+            "Records that are being decoded for streams",
+            fraction(1, 6).atLeastMib(32)),
     JSON_PAYLOADS(
             CEILING, "Large JSON payloads during validation", fraction(1, 8).atLeastMib(64)),
 

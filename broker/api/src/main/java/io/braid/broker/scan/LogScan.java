@@ -47,7 +47,7 @@ final class LogScan {
     private int nameBytes;
     private ScannedBatches batches;
     private Errors error = Errors.NONE;
-    private boolean storeFailed;
+    private boolean backsOff;
     /** The selection's expiry stamp for the requested offset, or -1 unless a read has needed it. */
     private long expiryStamp = -1;
 
@@ -105,9 +105,9 @@ final class LogScan {
         return !stopped && nextOffset < committed.endOffset();
     }
 
-    /** As for Fetch, a failure of the object store waits for the deadline, so that clients do not retry in a loop. */
+    /** As for Fetch, a failure of the object store or a lack of memory waits for the deadline, so that clients do not retry in a loop. */
     boolean endsWait() {
-        return nextOffset < committed.endOffset() && download == null && !storeFailed;
+        return nextOffset < committed.endOffset() && download == null && !backsOff;
     }
 
     int sizeInBytes() {
@@ -167,7 +167,7 @@ final class LogScan {
             download = e.loaded();
             stop(Errors.NONE);
         } catch (StoreException e) {
-            storeFailed = true; // The cache logs the cause.
+            backsOff = true; // The cache logs the cause.
             stop(Errors.KAFKA_STORAGE_ERROR);
         } catch (SegmentDeletedException | ClosedChannelException e) {
             stop(Errors.NONE); // The next request reads the current log.
@@ -258,6 +258,11 @@ final class LogScan {
     /** Returns the partition under which to add a batch, or -1 if it does not fit. */
     private int reserve(OrderedBatch batch, ScanShares shares) {
         int bytes = ScannedBatches.PREFIX_BYTES + batch.sizeBytes();
+        if (!shares.hasMemoryFor(bytes)) {
+            backsOff = true;
+            stop(Errors.NONE);
+            return -1;
+        }
         if (!(selection.topics() instanceof PatternSelector pattern)) {
             return shares.tryTake(bytes) ? batch.partition() : -1;
         }

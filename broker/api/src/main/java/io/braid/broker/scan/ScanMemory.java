@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Charges the batches of one response until it is encoded: to the budget of fetches, and to that of responses, because
- * they are on the heap. When either is exhausted, responses become small. Thread-safe.
+ * they are on the heap. When either is exhausted, responses become small, and a large batch waits. Thread-safe.
  */
 public final class ScanMemory extends ResponseMemory {
     private static final int SMALL_BYTES = 64 << 10;
@@ -48,6 +48,20 @@ public final class ScanMemory extends ResponseMemory {
             return granted;
         }
         return earlierBytes > SMALL_BYTES ? 0 : Math.min(granted, SMALL_BYTES);
+    }
+
+    /** Extends the reservation for a first batch that exceeds it. Returns false if other responses use the heap for it. */
+    synchronized boolean tryCover(int batchBytes) {
+        if (batchBytes <= Math.max(heapBytes, SMALL_BYTES)) {
+            return true;
+        }
+        long more =
+                Math.max(0, Math.min(batchBytes, heap.maxOf(principal) / 2) - heapBytes); // any batch fits eventually
+        if (ended || !heap.tryTake(principal, more)) {
+            return false;
+        }
+        heapBytes += more;
+        return true;
     }
 
     /** Replaces the reservation with the actual size. */

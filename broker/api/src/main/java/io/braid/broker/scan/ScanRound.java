@@ -168,7 +168,8 @@ final class ScanRound {
             return;
         }
         // The quota is checked here and not on arrival, because many requests may wait for the same records.
-        ScanShares shares = new ScanShares(scans, memory.reserve(Math.min(maxBytes, quota.allowedBytes())));
+        ScanShares shares =
+                new ScanShares(scans, memory.reserve(Math.min(maxBytes, quota.allowedBytes())), memory::tryCover);
         if (shares.read(false)) {
             lookUpOutcomes();
         } else {

@@ -2,6 +2,7 @@ package io.braid.broker.scan;
 
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * Divides the size of a response, and the work of scanning, among the logs of one pass. Each log gets a turn with an
@@ -19,6 +20,7 @@ final class ScanShares {
     private static final int MIN_TURN_BYTES = 16 << 10;
 
     private final ArrayDeque<LogScan> turns;
+    private final IntPredicate cover;
     private final int maxBytes;
     private int takenBytes;
     private long scannedBytes;
@@ -32,7 +34,9 @@ final class ScanShares {
     private long turnScanEnd;
     private boolean rejected;
 
-    ScanShares(List<LogScan> scans, int maxBytes) {
+    /** @param cover reserves memory for the first batch, which may exceed {@code maxBytes} */
+    ScanShares(List<LogScan> scans, int maxBytes, IntPredicate cover) {
+        this.cover = cover;
         this.turns = new ArrayDeque<>(scans);
         this.maxBytes = maxBytes;
     }
@@ -68,6 +72,11 @@ final class ScanShares {
     /** Returns the room that is left in this turn. */
     int turnBytes() {
         return turnEnd - takenBytes;
+    }
+
+    /** Returns false if the response's first batch needs memory that is not available now. */
+    boolean hasMemoryFor(int bytes) {
+        return takenBytes > 0 || cover.test(bytes);
     }
 
     /** Claims room for a batch. A turn's first batch may exceed its share, and a response's first batch any limit. */

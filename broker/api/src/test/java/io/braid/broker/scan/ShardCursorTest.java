@@ -48,7 +48,7 @@ class ShardCursorTest {
             cursor.onSnapshot(new CommittedLog(snapshot, 0, snapshot.endOffset()), false);
 
             cursor.dropMoved();
-            new ScanShares(List.of(cursor.scan()), 1 << 20).read(true);
+            new ScanShares(List.of(cursor.scan()), 1 << 20, bytes -> true).read(true);
 
             assertThat(cursor.result().error()).isEqualTo(Errors.NONE);
             assertThat(cursor.result().batches().sizeInBytes()).isEqualTo(ScannedBatches.PREFIX_BYTES + batchBytes);

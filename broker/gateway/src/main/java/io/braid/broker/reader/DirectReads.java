@@ -116,9 +116,14 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                             }
                         }
                     }
-                    return unresolved.isEmpty()
-                            ? CompletableFuture.completedFuture(pages)
-                            : nearest(connection, unresolved, pages);
+                    if (unresolved.isEmpty()) {
+                        return CompletableFuture.completedFuture(pages);
+                    }
+                    // No budget covers pages during the lookup, so the next round fetches large ones again.
+                    if (pages.stream().mapToLong(Page::heapBytes).sum() > 2L * maxBytes) {
+                        pages.removeIf(page -> !page.records().isEmpty());
+                    }
+                    return nearest(connection, unresolved, pages);
                 });
     }
 

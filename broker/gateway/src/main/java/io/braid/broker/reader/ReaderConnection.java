@@ -3,6 +3,7 @@ package io.braid.broker.reader;
 import io.braid.broker.access.Caller;
 import io.braid.broker.operations.RequestSender;
 import io.braid.protocol.fetch.CorruptionTag;
+import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
@@ -53,12 +54,15 @@ final class ReaderConnection implements RequestSender {
     }
 
     private final ReaderServices services;
+    private final ConcurrencyLimiter decodings;
     private final Caller caller;
     private final EventExecutor loop;
     private final ConnectionState state;
     private int throttleMs;
 
-    ReaderConnection(ReaderServices services, long id, Caller caller, EventExecutor loop) {
+    ReaderConnection(
+            ReaderServices services, ConcurrencyLimiter decodings, long id, Caller caller, EventExecutor loop) {
+        this.decodings = decodings;
         this.services = services;
         this.caller = caller;
         this.loop = loop;
@@ -127,10 +131,20 @@ final class ReaderConnection implements RequestSender {
                 Fetched.release(response);
             }
         };
-        return Fetched.isCheap(response)
-                ? CompletableFuture.completedFuture(decoding.get())
-                : CompletableFuture.supplyAsync(decoding, services.workers())
-                        .whenCompleteAsync((all, failure) -> {}, loop);
+        return Fetched.isCheap(response) ? CompletableFuture.completedFuture(decoding.get()) : inTurn(decoding);
+    }
+
+    /** Decodes on a worker. The turn lasts until the readers have charged or dropped the pages, which may take them one more task of the loop. */
+    private CompletableFuture<List<Result>> inTurn(Supplier<List<Result>> decoding) {
+        CompletableFuture<List<Result>> results = new CompletableFuture<>();
+        var unused = decodings.submit(caller.principal(), () -> CompletableFuture.completedFuture(decoding)
+                .thenApplyAsync(Supplier::get, services.workers())
+                .handleAsync(
+                        (all, failure) ->
+                                failure == null ? results.complete(all) : results.completeExceptionally(failure),
+                        loop)
+                .thenRunAsync(() -> {}, loop));
+        return results;
     }
 
     private static List<Result> decode(List<Part> parts, int maxBytes) {

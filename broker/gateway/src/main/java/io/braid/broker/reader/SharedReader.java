@@ -3,6 +3,7 @@ package io.braid.broker.reader;
 import io.braid.broker.access.Caller;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.SharedBudget;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * user's permissions and quotas. Nothing is cached: a read of existing records always reaches the leader.
  *
  * <p>Thread-safe. Call a method on the event loop that you pass to it. Its futures complete there, and fail with Kafka's
- * {@code ApiException}s.
+ * {@code ApiException}s. Charge a page to a budget, or drop it, in the callback that receives it.
  */
 public final class SharedReader implements AutoCloseable {
     /** The offset that represents the end of a partition. */
@@ -33,8 +34,11 @@ public final class SharedReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedReader.class);
     private static final long READ_TIMEOUT_MS = 10_000;
-    /** The limit for unshared fetches in flight on one event loop, which bounds their memory when many readers resume. */
+    /** The limit for unshared fetches in flight on one event loop, which bounds their requests when many readers resume. */
     private static final int MAX_DIRECT_READS = 32;
+
+    /** The heap that one decoding reserves, because a small batch can expand to the largest record. */
+    private static final long DECODING_BYTES = 4L * Fetched.MAX_BYTES;
 
     private static final long MAX_QUEUED_BYTES = 32 << 20;
     /** Avoids the ids of real connections and of the other internal clients. */
@@ -48,6 +52,8 @@ public final class SharedReader implements AutoCloseable {
     private final FutureTopics futureTopics;
     private final AtomicLong connectionIds = new AtomicLong(FIRST_CONNECTION_ID);
     private final Map<EventExecutor, ConcurrencyLimiter> turns = new ConcurrentHashMap<>();
+    private final ConcurrencyLimiter decodings =
+            new ConcurrencyLimiter((int) (MemoryShare.DECODED_PAGES.bytes() / DECODING_BYTES));
     private final Map<Caller, List<Fanout>> fanouts = new HashMap<>(); // guarded by this
     private volatile boolean closed;
 
@@ -123,7 +129,7 @@ public final class SharedReader implements AutoCloseable {
     }
 
     ReaderConnection connect(Caller caller, EventExecutor loop) {
-        return new ReaderConnection(services, connectionIds.incrementAndGet(), caller, loop);
+        return new ReaderConnection(services, decodings, connectionIds.incrementAndGet(), caller, loop);
     }
 
     ConcurrencyLimiter turns(EventExecutor loop) {

@@ -18,7 +18,7 @@ public record StreamResult(TopicImage topic, StreamStatus status, int epoch) {
     }
 
     /** Replaces the outcome of a query that found the stream. */
-    StreamResult as(Outcome other) {
+    public StreamResult as(Outcome other) {
         return outcome() == Outcome.NOT_FOUND ? this : new StreamResult(topic, status.with(other), epoch);
     }
 }

@@ -105,7 +105,8 @@ public final class AdminServer implements AutoCloseable {
         this.threads = pool(runtime, "admin");
         this.scrapes = pool(runtime, "admin-metrics");
         try {
-            acceptor = new HttpPort(false, this::handle, security, new TlsTurns(), timeout)
+            acceptor = new HttpPort(
+                            false, this::handle, security, new TlsTurns(), timeout, new DateHeader(runtime::wallMs))
                     .bind(runtime, address, loop, loop, any -> connections);
         } catch (IOException e) {
             close();

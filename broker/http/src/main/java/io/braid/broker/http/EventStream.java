@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.Future;
+import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,7 @@ public final class EventStream {
     private final ReadGate chunked;
     private volatile BooleanSupplier allowed = () -> true;
     private volatile boolean ended;
+    private boolean insideEvent; // owned by the event loop
 
     /** @param chunked the gate of an HTTP/1.1 connection, or null for another version */
     EventStream(Channel channel, ReadGate chunked) {
@@ -62,6 +64,13 @@ public final class EventStream {
             }
         });
         return out;
+    }
+
+    /** Like {@link #send(byte[])}, but requests each part of the chunk after the previous one is written. Call it on the event loop. */
+    public CompletableFuture<Void> send(Iterator<byte[]> parts) {
+        CompletableFuture<Void> written = send(parts.next());
+        insideEvent = parts.hasNext();
+        return insideEvent ? written.thenComposeAsync(sent -> send(parts), channel.eventLoop()) : written;
     }
 
     /** Ends the stream if a condition of {@link #sendOnlyWhile} is false. */
@@ -114,7 +123,10 @@ public final class EventStream {
     /** Ends the stream. Browsers reconnect automatically. */
     public void end() {
         onLoop(() -> {
-            if (!ended) {
+            if (insideEvent) {
+                ended = true;
+                channel.close(); // after a regular end, a client could take the partial event for a whole one
+            } else if (!ended) {
                 ended = true;
                 limit(channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT))
                         .addListener(ChannelFutureListener.CLOSE);

@@ -7,11 +7,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -103,7 +105,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.connections = connections;
         this.timeout = port.timeout();
         this.gate = channel instanceof SocketChannel
-                ? new ReadGate(bytes -> countHead(current == null ? 2 * bytes : 0))
+                ? new ReadGate(bytes -> countHead(current == null ? 2 * bytes : 0), this::advance)
                 : null;
     }
 
@@ -227,6 +229,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             channel.config().setAutoRead(wantsInput() || current.watched);
         } else if (wantsInput()) {
             gate.resume();
+        } else if (current.watched && gate.inputEnded()) {
+            channel.close(); // a long poll cannot distinguish a half-close from a disconnect
         } else {
             // Watching also saves two system calls per request.
             gate.pause(current.watched || port.forStreams());
@@ -291,16 +295,33 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         countHead(FIELD_BYTES * head.headers().size());
         headBytes = 0;
-        peer = peer == null ? peer() : peer;
+        if (peer == null) {
+            peer = peer();
+            // A half-close does not cancel a request (RFC 9112, section 9.6).
+            channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        }
         current = new Current(head, new Request(head.method().name(), head.uri(), head.headers(), peer));
+        String codings = current.request.list(HttpHeaderNames.TRANSFER_ENCODING).orElse("chunked");
         if (head.protocolVersion().majorVersion() != 1) {
             reject(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0");
+        } else if (!codings.equalsIgnoreCase("chunked")) {
+            reject(
+                    HttpResponseStatus.NOT_IMPLEMENTED,
+                    "unsupported Transfer-Encoding; use only chunked, and do not compress the body");
+        } else if (current.forApi && lacksHost(head)) { // probes, which are often typed by hand, need none
+            reject(HttpResponseStatus.BAD_REQUEST, "the Host header is missing; HTTP/1.1 requires it");
         } else if (current.acceptsBody(HttpUtil.getContentLength(head, 0L))) {
             if (current.forApi) {
                 closeAfter(API_TIMEOUT);
             }
             port.service().handle(current);
         }
+    }
+
+    private boolean lacksHost(HttpRequest head) {
+        return gate != null
+                && head.protocolVersion().minorVersion() > 0
+                && !head.headers().contains(HttpHeaderNames.HOST);
     }
 
     private Request.Peer peer() throws SSLException {
@@ -357,7 +378,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (current != null) {
             current.responded = true;
         }
-        Map<String, String> common = current == null ? Map.of() : current.commonHeaders();
+        Map<String, String> common = current == null ? port.service().commonHeaders() : current.commonHeaders();
         boolean withBody = current == null || current.wantsBody();
         discardInput();
         current = null;
@@ -374,8 +395,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** @throws IllegalArgumentException if HTTP cannot carry a header's value */
     private ChannelFuture write(Response response, Map<String, String> common, boolean keepAlive, boolean withBody) {
         return gate == null
-                ? channel.writeAndFlush(response.toMessage(common, withBody))
-                : gate.write(response.encode(channel.alloc(), common, keepAlive, withBody));
+                ? channel.writeAndFlush(response.toMessage(common, port.date().now(), withBody))
+                : gate.write(
+                        response.encode(channel.alloc(), common, port.date().now(), keepAlive, withBody));
     }
 
     /** Closes only the output. A full close with unread input causes a reset, which can lose the response. */
@@ -446,10 +468,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         public CompletableFuture<ByteArrayInputStream> body(IntConsumer reserve) {
             CompletableFuture<ByteArrayInputStream> result = new CompletableFuture<>();
             onLoop(() -> {
-                RequestBody wanted = new RequestBody(reserve, result);
+                int length = HttpUtil.getContentLength(head, HttpLimits.MAX_BODY_BYTES);
+                RequestBody wanted = new RequestBody(length, reserve, result);
                 if (responded || closing) {
                     wanted.abort();
-                } else if (wanted.allocate(HttpUtil.getContentLength(head, 0))) {
+                } else if (port.forStreams() || wanted.allocate(HttpUtil.getContentLength(head, 0))) {
+                    // A streaming body has no deadline, so it gets its memory as it arrives.
                     body = wanted;
                     closeAfter(timeout);
                     if (awaitsContinue) {
@@ -481,6 +505,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 return;
             }
             if (body != null && !body.append(content.content())) {
+                closeAfter(API_TIMEOUT);
                 body = null;
             }
             received = content instanceof LastHttpContent;
@@ -488,6 +513,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 closeAfter(API_TIMEOUT);
                 body.complete();
                 body = null;
+            } else if (body != null && port.forStreams()) {
+                closeAfter(timeout);
             }
             if (received && sent) {
                 current = null;
@@ -509,7 +536,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     return;
                 }
                 abortBody();
-                response.events().ifPresentOrElse(source -> stream(response, source, done), () -> send(response, done));
+                response.events()
+                        .ifPresentOrElse(
+                                source -> stream(response, source, done),
+                                () -> send(response.orReconnect(request), done));
             });
         }
 
@@ -580,7 +610,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             deadline.cancel(false);
             done.run();
             boolean chunked = head.protocolVersion().equals(HttpVersion.HTTP_1_1);
-            channel.write(response.streamHead(commonHeaders(), chunked));
+            channel.write(response.streamHead(commonHeaders(), port.date().now(), chunked));
             source.accept(new EventStream(channel, chunked ? gate : null));
             channel.flush();
         }

@@ -21,12 +21,17 @@ import java.util.function.Function;
 /**
  * The settings that the connections of one listener share.
  *
- * @param forStreams whether this is {@code stream.listener}, which supports HTTP/2, and treats the end of a client's input as a disconnect
+ * @param forStreams whether this is {@code stream.listener}, which supports HTTP/2 and streaming bodies
  * @param handshakes the queue in which TLS handshakes wait
- * @param timeout the time allowed for the headers of the next request to arrive, and again for its body
+ * @param timeout the time allowed for the headers of the next request to arrive, and again for its body, or for each part of a streaming body
  */
 record HttpPort(
-        boolean forStreams, HttpService service, ListenerSecurity security, TlsTurns handshakes, Duration timeout) {
+        boolean forStreams,
+        HttpService service,
+        ListenerSecurity security,
+        TlsTurns handshakes,
+        Duration timeout,
+        DateHeader date) {
     /** Limits the unprocessed input that a connection buffers while its request is in flight. */
     private static final int MAX_READ_BYTES = 16 << 10;
 

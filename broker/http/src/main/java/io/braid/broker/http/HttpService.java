@@ -14,6 +14,11 @@ public interface HttpService {
         return Map.of();
     }
 
+    /** Returns the headers of the response to a request whose own headers cannot be parsed. */
+    default Map<String, String> commonHeaders() {
+        return Map.of();
+    }
+
     /** Returns whether a request has the login of a user with ALTER on the cluster, who could grant itself any other right. */
     default CompletableFuture<Boolean> isFromAdministrator(Request request) {
         return CompletableFuture.completedFuture(false);

@@ -4,6 +4,9 @@ import io.braid.protocol.network.DescriptorBudget;
 import io.braid.protocol.network.DescriptorBudget.Priority;
 import io.netty.channel.Channel;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.http2.DefaultHttp2GoAwayFrame;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collections;
@@ -186,7 +189,11 @@ final class OpenConnections {
         }
     }
 
+    /** Closes all connections. GOAWAY tells an HTTP/2 client which requests it can safely repeat. */
     void closeAll() {
+        List.copyOf(open.keySet()).stream()
+                .filter(channel -> channel.pipeline().get(Http2FrameCodec.class) != null)
+                .forEach(channel -> channel.writeAndFlush(new DefaultHttp2GoAwayFrame(Http2Error.NO_ERROR)));
         List.copyOf(open.keySet()).forEach(this::evict);
     }
 

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.util.ArrayDeque;
 import java.util.function.IntConsumer;
 
@@ -17,13 +18,19 @@ final class ReadGate extends ChannelDuplexHandler {
 
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>(2);
     private final IntConsumer onSlice;
+    private final Runnable onInputEnd;
     private ChannelHandlerContext context;
     private boolean paused;
     private boolean watching;
     private boolean draining;
+    private boolean inputEnded;
 
-    /** @param onSlice receives the size of each slice before the decoder does */
-    ReadGate(IntConsumer onSlice) {
+    /**
+     * @param onSlice receives the size of each slice before the decoder does
+     * @param onInputEnd runs after a half-close. The gate closes the connection once the decoder needs further input
+     */
+    ReadGate(IntConsumer onSlice, Runnable onInputEnd) {
+        this.onInputEnd = onInputEnd;
         this.onSlice = onSlice;
     }
 
@@ -35,7 +42,7 @@ final class ReadGate extends ChannelDuplexHandler {
     /** @param watch whether to keep reading until the next input arrives, because only a read detects a disconnect */
     void pause(boolean watch) {
         paused = true;
-        watching = watch && waiting.isEmpty();
+        watching = watch && waiting.isEmpty() && !inputEnded;
         context.channel().config().setAutoRead(watching);
     }
 
@@ -56,6 +63,20 @@ final class ReadGate extends ChannelDuplexHandler {
             pause(false);
         }
         drain();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ignored, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            onInputEnd.run();
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
+    boolean inputEnded() {
+        return inputEnded;
     }
 
     /** Drops the reads that the decoder requests on its own while the gate is paused. */
@@ -82,7 +103,9 @@ final class ReadGate extends ChannelDuplexHandler {
         } finally {
             draining = false;
         }
-        if (!paused) {
+        if (!paused && inputEnded) {
+            var unused = context.close();
+        } else if (!paused) {
             context.channel().config().setAutoRead(true);
         }
     }

@@ -12,6 +12,10 @@ public final class Request {
     /** A second leading slash would turn a path into the name of another host. */
     private static final Pattern PREFIX = Pattern.compile("/(?!/)[A-Za-z0-9._~%/-]{1,255}");
 
+    private static final Pattern EVENTS = Pattern.compile("text/event-stream(?![^,]*;\\s*q=0(\\.0*)?\\s*([,;]|$))");
+    private static final Pattern LIVE_EVENTS = Pattern.compile("(^|&)live=sse(&|$)");
+    private static final Pattern EVENT_ID = Pattern.compile("(^|&)lastEventId=[^&]");
+
     private final String method;
     private final String path;
     private final String query;
@@ -73,8 +77,22 @@ public final class Request {
     }
 
     /** Returns the values of all header fields with this name as one comma-separated list. */
-    Optional<String> list(CharSequence name) {
+    public Optional<String> list(CharSequence name) {
         return header(name).map(first -> String.join(",", headers.getAll(name)));
+    }
+
+    /** Returns whether {@code Accept} names server-sent events, with a weight above 0. */
+    public boolean acceptsEvents() {
+        String types = list("accept").orElse("");
+        return types.contains("text/event-stream") && EVENTS.matcher(types).find();
+    }
+
+    /** Returns whether this request continues an event stream after an event id. */
+    boolean resumesEvents() {
+        return method.equals("GET")
+                && (acceptsEvents() || LIVE_EVENTS.matcher(query).find())
+                && (!header("last-event-id").orElse("").isEmpty()
+                        || EVENT_ID.matcher(query).find());
     }
 
     /** Returns the path prefix from a reverse proxy's {@code X-Forwarded-Prefix}, without a trailing slash, or "". */

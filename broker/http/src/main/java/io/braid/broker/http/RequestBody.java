@@ -9,13 +9,15 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Collects a request body, and reserves memory before each allocation. Owned by the event loop of its connection. */
 final class RequestBody {
+    private final int maxBytes;
     private final IntConsumer reserve;
     private final CompletableFuture<ByteArrayInputStream> result;
     private byte[] bytes = new byte[0];
     private int size;
 
     /** @param reserve receives the size of each further allocation, and throws if the memory is not available */
-    RequestBody(IntConsumer reserve, CompletableFuture<ByteArrayInputStream> result) {
+    RequestBody(int maxBytes, IntConsumer reserve, CompletableFuture<ByteArrayInputStream> result) {
+        this.maxBytes = maxBytes;
         this.reserve = reserve;
         this.result = result;
     }
@@ -35,7 +37,7 @@ final class RequestBody {
     /** Appends content. Returns false, and fails the result, if the memory is not available. */
     boolean append(ByteBuf content) {
         int end = size + content.readableBytes();
-        if (end > bytes.length && !allocate(Math.max(end, Math.min(HttpLimits.MAX_BODY_BYTES, 2 * bytes.length)))) {
+        if (end > bytes.length && !allocate(Math.max(end, Math.min(maxBytes, 2 * bytes.length)))) {
             return false;
         }
         content.readBytes(bytes, size, end - size);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 
 /** An HTTP response. Immutable. */
@@ -36,6 +37,11 @@ public final class Response {
             .with("x-content-type-options", "nosniff")
             .with("cache-control", "no-store")
             .headers;
+    private static final Map<String, String> EVENT_HEADERS = Map.of(
+            "content-type", "text/event-stream",
+            "cache-control", "no-store",
+            "x-accel-buffering", "no", // disables response buffering in nginx
+            "x-content-type-options", "nosniff");
     private static final Set<HttpResponseStatus> MAY_BE_EMPTY =
             Set.of(HttpResponseStatus.NO_CONTENT, HttpResponseStatus.NOT_MODIFIED);
     private static final JsonFactory JSON_FACTORY = new JsonFactory();
@@ -83,7 +89,16 @@ public final class Response {
 
     /** Builds a response from any value that {@link Json} supports, or throws {@link RecordTooLargeException} if it exceeds {@link HttpLimits#MAX_RESPONSE_BYTES}. */
     public static Response json(HttpResponseStatus status, Object body) {
-        ResponseBuffer bytes = new ResponseBuffer();
+        return json(status, body, size -> {});
+    }
+
+    /** Builds a response with records. {@code reserve} receives its size before it grows, and may throw. */
+    public static Response records(Object body, LongConsumer reserve) {
+        return json(HttpResponseStatus.OK, body, reserve);
+    }
+
+    private static Response json(HttpResponseStatus status, Object body, LongConsumer reserve) {
+        ResponseBuffer bytes = new ResponseBuffer(reserve);
         write(body, bytes);
         bytes.write('\n'); // for readability in a terminal
         return new Response(status, JSON_HEADERS, bytes.toByteArray());
@@ -119,15 +134,26 @@ public final class Response {
      * @param source receives the stream on the event loop once it has started
      */
     public static Response events(Consumer<EventStream> source) {
-        return new Response(
-                HttpResponseStatus.OK,
-                Map.of(
-                        "content-type", "text/event-stream",
-                        "cache-control", "no-store",
-                        "x-accel-buffering", "no", // disables response buffering in nginx
-                        "x-content-type-options", "nosniff"),
-                EMPTY_BODY,
-                Optional.of(source));
+        return new Response(HttpResponseStatus.OK, EVENT_HEADERS, EMPTY_BODY, Optional.of(source));
+    }
+
+    /**
+     * Replaces a temporary error with an event stream that ends immediately, if the client is reconnecting. {@code EventSource} gives up after any
+     * error status.
+     */
+    Response orReconnect(Request request) {
+        if (!isTemporary(status) || !request.resumesEvents()) {
+            return this;
+        }
+        String text = ": " + status + "\nretry: " + header("retry-after").orElse("1") + "000\n\n";
+        return new Response(HttpResponseStatus.OK, EVENT_HEADERS, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns whether a request that failed with this status may succeed when retried. */
+    public static boolean isTemporary(HttpResponseStatus status) {
+        return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
+                || status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)
+                || status.equals(HttpResponseStatus.GATEWAY_TIMEOUT);
     }
 
     /** Returns the event source, or empty if this response is not an event stream. */
@@ -170,30 +196,32 @@ public final class Response {
     }
 
     /** Returns the status line and headers that precede the events. */
-    HttpResponse streamHead(Map<String, String> common, boolean chunked) {
+    HttpResponse streamHead(Map<String, String> common, String date, boolean chunked) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-        forEachHeader(common, response.headers()::set);
+        forEachHeader(common, date, response.headers()::set);
         response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         HttpUtil.setTransferEncodingChunked(response, chunked);
         return response;
     }
 
     /** Returns the whole response for the HTTP/2 codec. */
-    HttpResponse toMessage(Map<String, String> common, boolean withBody) {
+    HttpResponse toMessage(Map<String, String> common, String date, boolean withBody) {
         HttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(withBody ? body : EMPTY_BODY));
-        forEachHeader(common, response.headers()::set);
-        if (hasLength()) {
+        forEachHeader(common, date, response.headers()::set);
+        if (hasLength(withBody)) {
             HttpUtil.setContentLength(response, body.length);
         }
         return response;
     }
 
-    private boolean hasLength() {
-        return body.length > 0 || !MAY_BE_EMPTY.contains(status);
+    /** A route that serves HEAD itself builds no body, so the length of a GET is unknown. */
+    private boolean hasLength(boolean withBody) {
+        return body.length > 0 || (withBody && !MAY_BE_EMPTY.contains(status));
     }
 
-    private void forEachHeader(Map<String, String> common, BiConsumer<String, String> action) {
+    private void forEachHeader(Map<String, String> common, String date, BiConsumer<String, String> action) {
+        action.accept("date", date);
         headers.forEach(action);
         common.forEach((name, value) -> {
             if (!headers.containsKey(name)) {
@@ -208,19 +236,20 @@ public final class Response {
      * @param withBody false for a HEAD request
      * @throws IllegalArgumentException if HTTP cannot carry a header's value
      */
-    ByteBuf encode(ByteBufAllocator buffers, Map<String, String> common, boolean keepAlive, boolean withBody) {
+    ByteBuf encode(
+            ByteBufAllocator buffers, Map<String, String> common, String date, boolean keepAlive, boolean withBody) {
         StringBuilder text = new StringBuilder(512)
                 .append("HTTP/1.1 ")
                 .append(status.code())
                 .append(' ')
                 .append(status.reasonPhrase());
-        forEachHeader(common, (name, value) -> {
+        forEachHeader(common, date, (name, value) -> {
             if (HttpHeaderValidationUtil.validateValidHeaderValue(value) >= 0) {
                 throw new IllegalArgumentException("header " + name + " has a prohibited character");
             }
             text.append("\r\n").append(name).append(": ").append(value);
         });
-        if (hasLength()) {
+        if (hasLength(withBody)) {
             text.append("\r\ncontent-length: ").append(body.length);
         }
         text.append(keepAlive ? "\r\nconnection: keep-alive\r\n\r\n" : "\r\nconnection: close\r\n\r\n");

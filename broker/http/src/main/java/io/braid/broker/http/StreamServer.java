@@ -48,7 +48,8 @@ public final class StreamServer implements AutoCloseable {
     public InetSocketAddress bind(
             InetSocketAddress address, HttpService service, ListenerSecurity security, NetworkListener events)
             throws IOException {
-        acceptor = new HttpPort(true, service, security, new TlsTurns(), CONNECTION_TIMEOUT)
+        acceptor = new HttpPort(
+                        true, service, security, new TlsTurns(), CONNECTION_TIMEOUT, new DateHeader(runtime::wallMs))
                 .bind(runtime, address, acceptLoop, loops, connections::get);
         acceptor.pipeline().addFirst(descriptors.gate(DescriptorBudget.Priority.CLIENT, "STREAM", events));
         return (InetSocketAddress) acceptor.localAddress();

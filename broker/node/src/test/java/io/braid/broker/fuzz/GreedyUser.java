@@ -201,8 +201,9 @@ final class GreedyUser implements AutoCloseable {
         held.add(socket);
         byte[] body = " ".repeat(400 * count).getBytes(UTF_8);
         String login = Base64.getEncoder().encodeToString((USER.login() + ":" + User.PASSWORD).getBytes(UTF_8));
-        String head = "POST /v1/topics/" + WIDE + "/records HTTP/1.1\r\nAuthorization: Basic " + login
-                + "\r\nContent-Type: application/json\r\nExpect: 100-continue\r\nContent-Length: " + (body.length + 1);
+        String head = "POST /v1/topics/" + WIDE + "/records HTTP/1.1\r\nHost: localhost\r\nAuthorization: Basic "
+                + login + "\r\nContent-Type: application/json\r\nExpect: 100-continue\r\nContent-Length: "
+                + (body.length + 1);
         socket.getOutputStream().write((head + "\r\n\r\n").getBytes(UTF_8));
         String status = new String(socket.getInputStream().readNBytes("HTTP/1.1 100".length()), UTF_8);
         assertThat(status).matches("HTTP/1.1 (100|429|503)");

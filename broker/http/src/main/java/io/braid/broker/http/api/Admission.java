@@ -17,6 +17,11 @@ interface Admission extends AutoCloseable {
     /** Returns the error for credentials that have become invalid. */
     HttpError revoked();
 
+    /** Returns whether a body may take any time to arrive. */
+    default boolean streamsBodies() {
+        return false;
+    }
+
     /** Called before the request waits for records. May throw an {@link HttpError}. */
     default void onLongPoll() {}
 

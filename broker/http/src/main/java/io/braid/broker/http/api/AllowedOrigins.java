@@ -49,6 +49,11 @@ public final class AllowedOrigins {
         return allowed(request).orElse(ALWAYS);
     }
 
+    /** Lets a page read the error for oversized headers, which hide its origin. The error reveals no data. */
+    Map<String, String> headersForUnknownOrigin() {
+        return headers.isEmpty() ? Map.of() : Map.of("access-control-allow-origin", "*");
+    }
+
     private Optional<Map<String, String>> allowed(Request request) {
         return request.header(HttpHeaderNames.ORIGIN).map(origin -> headers.getOrDefault(origin, headers.get("*")));
     }

@@ -14,6 +14,7 @@ import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.ReplySink;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.scan.ScanFetchResponse;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Collections;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -59,6 +61,8 @@ public final class Client implements RequestSender, AutoCloseable {
     private final ConnectionState connection;
     private final AtomicInteger throttleMs = new AtomicInteger();
     private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
+
+    private volatile LongConsumer scanMemory = bytes -> {};
 
     /** @param threads the executor that processes responses */
     Client(
@@ -197,6 +201,11 @@ public final class Client implements RequestSender, AutoCloseable {
         holder = Optional.of(quotas);
     }
 
+    /** Charges the batches of later scans when they arrive, before they wait for a thread. An {@link HttpError} fails the scan. */
+    public void chargeScans(LongConsumer charge) {
+        scanMemory = charge;
+    }
+
     /** Charges records from the shared reader to the holder of a token, if there is one. */
     public void onRead(LongSupplier sizeBytes) {
         holder.ifPresent(quotas -> quotas.onRead(sizeBytes.getAsLong()));
@@ -230,6 +239,9 @@ public final class Client implements RequestSender, AutoCloseable {
         public void reply(RequestContext request, ApiMessage response) {
             throttleMs.accumulateAndGet(request.muteMs(), Math::max);
             holder.ifPresent(quotas -> quotas.onResponse(response));
+            if (response instanceof ScanFetchResponse scanned) {
+                charge(scanned);
+            }
             // The sender of a share fetch always needs the response, to unlock its records.
             // A read by key ends its future when it finds the connection closed.
             boolean unwanted = connection.closed()
@@ -238,6 +250,17 @@ public final class Client implements RequestSender, AutoCloseable {
                 release(response);
                 // The sender may hold a turn that others wait for.
                 future.completeExceptionally(HttpError.of(Errors.REQUEST_TIMED_OUT));
+            }
+        }
+
+        private void charge(ScanFetchResponse response) {
+            try {
+                scanMemory.accept(response.results().stream()
+                        .flatMap(result -> result.shards().stream())
+                        .mapToLong(shard -> shard.batches().sizeInBytes())
+                        .sum());
+            } catch (HttpError e) {
+                future.completeExceptionally(e);
             }
         }
 

@@ -17,10 +17,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ApiException;
@@ -37,10 +40,17 @@ public final class Dispatcher implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
 
+    /** The time for which a stop waits for the requests in flight. */
+    private static final long STOP_MS = 2000;
+
     private final Gateway gateway;
     private final ExecutorService threads;
     private final AtomicLong clientIds = new AtomicLong(Client.FIRST_ID);
     private final Map<EventStream, Identity> streams = new ConcurrentHashMap<>();
+    private final Set<Admitted> longPolls = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final CountDownLatch drained = new CountDownLatch(1);
+    private volatile boolean stopping;
 
     /**
      * Creates a dispatcher.
@@ -55,6 +65,7 @@ public final class Dispatcher implements AutoCloseable {
     /** Serves a request, and closes its admission when the response is sent or the stream has ended. */
     void serve(Router router, Exchange exchange, Request request, Admission admission) {
         exchange.admit();
+        inFlight.incrementAndGet();
         new Admitted(exchange, request, admission).start(router);
     }
 
@@ -79,9 +90,15 @@ public final class Dispatcher implements AutoCloseable {
         private final Admission admission;
         private final Client client;
         private final CompletableFuture<Void> undelivered = new CompletableFuture<>();
+        private final CompletableFuture<Response> outcome = new CompletableFuture<>();
         private boolean onLoop;
         private boolean readsKeys;
         private volatile boolean polls;
+        private volatile boolean receiving;
+        /** The start of the timeout, which restarts once the body has arrived. */
+        private volatile long startNs;
+
+        private volatile Future<?> timer;
 
         Admitted(Exchange exchange, Request request, Admission admission) {
             this.exchange = exchange;
@@ -96,21 +113,44 @@ public final class Dispatcher implements AutoCloseable {
         }
 
         void start(Router router) {
-            CompletableFuture<Response> response = route(router);
-            if (!response.isDone()) {
-                var timer = request.peer()
-                        .loop()
-                        .schedule(
-                                () -> response.completeExceptionally(new TimeoutException()),
-                                MAX_SECONDS,
-                                TimeUnit.SECONDS);
-                response.whenComplete((built, failure) -> timer.cancel(false));
+            startNs = nowNs();
+            outcome.thenApply(this::reserve).exceptionally(this::failed).thenAccept(this::finish);
+            route(router).whenComplete((response, failure) -> {
+                if (failure == null) {
+                    outcome.complete(response);
+                } else {
+                    outcome.completeExceptionally(failure);
+                }
+            });
+            if (!outcome.isDone()) {
+                checkTimeout();
+                outcome.whenComplete((response, failure) -> timer.cancel(false));
             }
-            response.thenApply(this::reserve).exceptionally(this::failed).thenAccept(this::finish);
+        }
+
+        /** The connection limits the time for which a body arrives. */
+        private void checkTimeout() {
+            long leftNs = TimeUnit.SECONDS.toNanos(MAX_SECONDS) - (receiving ? 0 : nowNs() - startNs);
+            if (leftNs > 0 || timer == null) {
+                timer = request.peer().loop().schedule(this::onTimer, leftNs, TimeUnit.NANOSECONDS);
+            } else {
+                outcome.completeExceptionally(new TimeoutException());
+            }
+        }
+
+        private void onTimer() {
+            if (!outcome.isDone()) {
+                checkTimeout();
+            }
+        }
+
+        private long nowNs() {
+            return request.peer().loop().ticker().nanoTime();
         }
 
         private CompletableFuture<Response> route(Router router) {
             try {
+                rejectIfStopping();
                 boolean forRegistry = RegistryProtocol.isPath(request.path());
                 String path = forRegistry ? request.path().replaceFirst("/$", "") : request.path();
                 Router.Match match = router.find(request.method(), path);
@@ -136,13 +176,22 @@ public final class Dispatcher implements AutoCloseable {
         private CompletableFuture<Void> startLongPoll() {
             admission.onLongPoll();
             polls = true;
+            longPolls.add(this);
+            outcome.whenComplete((response, failure) -> longPolls.remove(this));
+            rejectIfStopping();
             exchange.onAbandoned(() -> undelivered.complete(null));
             return undelivered;
         }
 
         /** Reads the body and then rechecks the credentials, because a client can delay its body. */
         private CompletableFuture<ByteArrayInputStream> readBody() {
-            CompletableFuture<ByteArrayInputStream> body = exchange.body(admission.memory()::add);
+            receiving = true;
+            CompletableFuture<ByteArrayInputStream> body = Upload.read(exchange, admission)
+                    .thenApply(bytes -> {
+                        startNs = nowNs();
+                        receiving = false;
+                        return bytes;
+                    });
             return onLoop ? body.thenApply(this::ifValid) : body.thenApplyAsync(this::ifValid, threads);
         }
 
@@ -157,6 +206,10 @@ public final class Dispatcher implements AutoCloseable {
         private Response reserve(Response built) {
             Response response = polls ? ifValid(built) : built;
             if (readsKeys) {
+                response = Preconditions.of(request).applyToRead(response);
+                if (response.status().equals(HttpResponseStatus.NOT_MODIFIED)) { // only GET and HEAD have this status
+                    throw HttpError.preconditionFailed("If-None-Match contains the current ETag");
+                }
                 admission.memory().resize(response.bodyBytes());
                 return response;
             }
@@ -167,9 +220,10 @@ public final class Dispatcher implements AutoCloseable {
             if (!Route.isDurableStream(request.path())) {
                 response = Preconditions.of(request).applyToRead(response);
             }
-            admission.memory().resize(response.bodyBytes());
             if (response.events().isPresent()) {
-                admission.onStream();
+                admission.onStream(); // the lease continues to cover the first events
+            } else {
+                admission.memory().resize(response.bodyBytes());
             }
             return response;
         }
@@ -190,12 +244,17 @@ public final class Dispatcher implements AutoCloseable {
             client.close();
             int pauseMs = client.takeThrottleMs();
             if (pauseMs == 0) {
-                exchange.respond(response, admission::close);
+                exchange.respond(response, this::onSent);
             } else { // Kafka clients throttle themselves; HTTP clients are throttled by delaying the response
                 request.peer()
                         .loop()
-                        .schedule(() -> exchange.respond(response, admission::close), pauseMs, TimeUnit.MILLISECONDS);
+                        .schedule(() -> exchange.respond(response, this::onSent), pauseMs, TimeUnit.MILLISECONDS);
             }
+        }
+
+        private void onSent() {
+            admission.close();
+            onRequestEnd();
         }
 
         /** A stream keeps the client and the admission of its request until the connection closes. */
@@ -204,13 +263,34 @@ public final class Dispatcher implements AutoCloseable {
                 admission.close();
                 client.close();
             });
-            exchange.respond(response.withEvents(stream -> {
-                streams.put(stream, admission.identity());
-                stream.sendOnlyWhile(admission.identity().valid());
-                stream.onClose(() -> streams.remove(stream));
-                source.accept(stream);
-            }));
+            exchange.respond(
+                    response.withEvents(stream -> {
+                        streams.put(stream, admission.identity());
+                        stream.sendOnlyWhile(admission.identity().valid());
+                        stream.onClose(() -> streams.remove(stream));
+                        source.accept(stream);
+                        if (stopping) {
+                            stream.end();
+                        }
+                    }),
+                    Dispatcher.this::onRequestEnd);
         }
+    }
+
+    private void onRequestEnd() {
+        if (inFlight.decrementAndGet() == 0 && stopping) {
+            drained.countDown();
+        }
+    }
+
+    private void rejectIfStopping() {
+        if (stopping) {
+            throw shuttingDown();
+        }
+    }
+
+    private static HttpError shuttingDown() {
+        return HttpError.of(Errors.BROKER_NOT_AVAILABLE, "the node is shutting down; retry on another node, or later");
     }
 
     private void send(RequestContext context, OptionalInt broker) {
@@ -243,9 +323,19 @@ public final class Dispatcher implements AutoCloseable {
                 "internal error; see the node's log");
     }
 
+    /** Rejects new requests and long polls, ends the streams, and waits briefly for the other requests. */
     @Override
     public void close() {
+        stopping = true;
+        longPolls.forEach(poll -> poll.outcome.completeExceptionally(shuttingDown()));
         streams.keySet().forEach(EventStream::end);
+        try {
+            if (inFlight.get() > 0 && !drained.await(STOP_MS, TimeUnit.MILLISECONDS)) {
+                LOG.debug("stopping with HTTP requests in flight count={}", inFlight.get());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         threads.shutdown();
     }
 }

@@ -124,9 +124,7 @@ public final class HttpError extends RuntimeException {
 
     /** Returns whether the same request may succeed when retried. */
     public boolean isRetriable() {
-        return status.equals(HttpResponseStatus.SERVICE_UNAVAILABLE)
-                || status.equals(HttpResponseStatus.TOO_MANY_REQUESTS)
-                || status.equals(HttpResponseStatus.GATEWAY_TIMEOUT);
+        return Response.isTemporary(status);
     }
 
     public HttpResponseStatus status() {

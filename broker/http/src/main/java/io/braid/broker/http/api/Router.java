@@ -69,10 +69,11 @@ public final class Router {
                                     ? "; write a / in a key as %2F, and post an empty key to /v1/topics/TOPIC/history or /v1/topics/TOPIC/keys"
                                     : "; " + advice));
         }
-        throw new HttpError(
-                        HttpResponseStatus.METHOD_NOT_ALLOWED,
-                        "METHOD_NOT_ALLOWED",
-                        path + " supports " + String.join(", ", methods) + ", not " + method)
+        String message = path + " supports " + String.join(", ", methods) + ", not " + method;
+        if (methods.contains("GET")) {
+            methods.add("HEAD");
+        }
+        throw new HttpError(HttpResponseStatus.METHOD_NOT_ALLOWED, "METHOD_NOT_ALLOWED", message)
                 .with("allow", String.join(", ", methods));
     }
 

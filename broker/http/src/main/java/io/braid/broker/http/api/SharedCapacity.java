@@ -3,15 +3,18 @@ package io.braid.broker.http.api;
 import io.braid.broker.http.HttpLimits;
 import io.braid.protocol.Principal;
 import io.braid.protocol.network.SharedBudget;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * A limited resource that users share: request slots, streams or memory. One user may hold
  * {@link HttpLimits#USER_PERCENT} percent of it, or more for a single request. The last quarter is reserved for users
  * who hold little, so that several busy users cannot lock out another. ANONYMOUS is exempt from both rules, because it
- * represents all clients of a node that has no authentication. The holder of a token may use {@link HttpLimits#HOLDER_PERCENT} percent, within its issuer's share. Thread-safe.
+ * represents all clients of a node that has no authentication. The holder of a token may use {@link HttpLimits#HOLDER_PERCENT} percent, within its issuer's share. A {@linkplain Lease#makeRevocable revocable} lease gives way to other holders. Thread-safe.
  */
 public final class SharedCapacity {
     /** The user of the pool for leases that can last for hours. */
@@ -22,6 +25,7 @@ public final class SharedCapacity {
     private final long exempt;
     private final SharedBudget pool;
     private final Map<Principal, Long> byUser = new HashMap<>(); // guarded by this
+    private final Map<Lease, Runnable> revocable = new LinkedHashMap<>(); // guarded by this
     private long used; // guarded by this
 
     /**
@@ -57,10 +61,12 @@ public final class SharedCapacity {
      * Such requests leave half of the pool to Kafka clients.
      */
     Lease open(Principal user, Principal holder, long baseSize) {
-        if (pool.isScarceFor(STREAMS)) {
-            throw heapFull();
-        }
         Lease lease = new Lease(user, holder, 0, baseSize);
+        while (pool.isScarceFor(STREAMS)) {
+            if (!lease.revokeAnother(false)) {
+                throw heapFull();
+            }
+        }
         lease.resize(0);
         return lease;
     }
@@ -111,6 +117,13 @@ public final class SharedCapacity {
             }
         }
 
+        /** Raises the size to at least an amount, or throws an {@link HttpError}. */
+        public void growTo(long minimum) {
+            synchronized (SharedCapacity.this) {
+                resize(Math.max(size, minimum));
+            }
+        }
+
         /** Changes the size, or throws an {@link HttpError}. Shrinking always succeeds. */
         public void resize(long wanted) {
             synchronized (SharedCapacity.this) {
@@ -123,11 +136,46 @@ public final class SharedCapacity {
                 if (closed) {
                     return;
                 }
-                if (!pool.tryTake(poolUser, more)) {
-                    throw heapFull();
+                while (!pool.tryTake(poolUser, more)) {
+                    if (!revokeAnother(false)) {
+                        throw heapFull();
+                    }
                 }
                 size = wanted;
                 charge(more);
+            }
+        }
+
+        /** Lets other holders close this lease when they lack room. The action must not block, and must end the request. */
+        void makeRevocable(Runnable onRevoked) {
+            synchronized (SharedCapacity.this) {
+                if (!closed) {
+                    revocable.put(this, onRevoked);
+                }
+            }
+        }
+
+        /** Returns false if the lease is already closed. */
+        boolean makeIrrevocable() {
+            synchronized (SharedCapacity.this) {
+                revocable.remove(this);
+                return !closed;
+            }
+        }
+
+        /** Closes the largest revocable lease of another holder, and returns false if there is none. */
+        private boolean revokeAnother(boolean ofSameUser) {
+            synchronized (SharedCapacity.this) {
+                Optional<Lease> largest = revocable.keySet().stream()
+                        .filter(other ->
+                                holder.equals(Principal.ANONYMOUS) ? !other.equals(this) : !other.holder.equals(holder))
+                        .filter(other -> !ofSameUser || other.user.equals(user))
+                        .max(Comparator.comparingLong(other -> other.charged));
+                largest.ifPresent(other -> {
+                    revocable.get(other).run();
+                    other.close();
+                });
+                return largest.isPresent();
             }
         }
 
@@ -163,23 +211,33 @@ public final class SharedCapacity {
             return HttpError.overQuota(who + " may have at most " + share + " " + unit + "; retry later", 1);
         }
 
+        private long heldBy(Principal party) {
+            return byUser.getOrDefault(party, 0L);
+        }
+
+        /** A single request may exceed a share. */
+        private boolean exceeds(Principal party, long share, long more) {
+            return heldBy(party) + more > share && heldBy(party) > charged;
+        }
+
         private void check(long more) {
-            long held = byUser.getOrDefault(user, 0L);
-            long share = total * HttpLimits.USER_PERCENT / 100;
-            boolean anonymous = user.equals(Principal.ANONYMOUS);
-            if (!anonymous && held + more > share && held > charged) {
-                throw overShare("a user", share);
-            }
-            long ofHolder = holder.equals(user) ? 0 : byUser.getOrDefault(holder, 0L);
             long holderShare = total * HttpLimits.HOLDER_PERCENT / 100;
-            if (ofHolder + more > holderShare && ofHolder > charged) {
+            if (!holder.equals(user) && exceeds(holder, holderShare, more)) {
                 throw overShare("the holder of a token", holderShare);
             }
-            long available = anonymous || held + more <= total / 16 ? total : total - total / 4;
-            if (used + more > available) {
-                throw HttpError.of(
-                        Errors.BROKER_NOT_AVAILABLE,
-                        "the node is busy: its limit is " + total + " " + unit + "; retry later");
+            long share = total * HttpLimits.USER_PERCENT / 100;
+            boolean anonymous = user.equals(Principal.ANONYMOUS);
+            while (!anonymous && exceeds(user, share, more)) {
+                if (!revokeAnother(true)) {
+                    throw overShare("a user", share);
+                }
+            }
+            while (used + more > (anonymous || heldBy(user) + more <= total / 16 ? total : total - total / 4)) {
+                if (!revokeAnother(false)) {
+                    throw HttpError.of(
+                            Errors.BROKER_NOT_AVAILABLE,
+                            "the node is busy: its limit is " + total + " " + unit + "; retry later");
+                }
             }
         }
 
@@ -189,6 +247,7 @@ public final class SharedCapacity {
                 pool.release(poolUser, charged);
                 charge(-charged);
                 closed = true;
+                revocable.remove(this);
             }
         }
     }

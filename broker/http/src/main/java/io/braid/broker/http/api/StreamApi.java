@@ -79,6 +79,11 @@ public final class StreamApi implements HttpService {
     }
 
     @Override
+    public Map<String, String> commonHeaders() {
+        return origins.headersForUnknownOrigin();
+    }
+
+    @Override
     public void handle(Exchange exchange) {
         Request request = exchange.request();
         try {
@@ -183,6 +188,11 @@ public final class StreamApi implements HttpService {
             return token.isPresent()
                     ? api.logins.guard().run(token.get().scope(), route, call)
                     : route.handler().handle(call);
+        }
+
+        @Override
+        public boolean streamsBodies() {
+            return true;
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.braid.broker.http.durable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Iterator;
 
 /**
  * The part of a stream in one response or one pair of events.
@@ -24,15 +25,42 @@ record Chunk(byte[] body, StreamOffset next, boolean upToDate, boolean closed, b
         return new Chunk(both, next, upToDate, closed, partial || earlier.partial);
     }
 
-    /** Encodes the events. The first has the id, so a browser that loses only the second does not receive the data again. */
-    byte[] events(StreamFormat format, long cursor) {
+    /** Returns whether the events have a single part. */
+    boolean isSmall() {
+        return body.length <= StreamFormat.SLICE_BYTES;
+    }
+
+    /** Encodes the events in parts, each on demand, because short lines multiply the size of a body. */
+    Iterator<byte[]> events(StreamFormat format, long cursor) {
+        return new Iterator<>() {
+            private int from;
+            private boolean done;
+
+            @Override
+            public boolean hasNext() {
+                return !done;
+            }
+
+            @Override
+            public byte[] next() {
+                int end = format.sliceEnd(body, from);
+                String data =
+                        hasData() ? (from == 0 ? "event: data\ndata:" : "") + format.dataLines(body, from, end) : "";
+                from = end;
+                done = end == body.length;
+                return (done ? data + ending(cursor) : data).getBytes(StandardCharsets.UTF_8);
+            }
+        };
+    }
+
+    /** The first event has the id, so a browser that loses only the second does not receive the data again. */
+    private String ending(long cursor) {
         String offset = next.toString();
         String end = "\nid:" + offset + "\n\n";
         String control = "event: control\ndata:{\"streamNextOffset\":\"" + offset + "\","
                 + (closed ? "\"streamClosed\":true" : "\"streamCursor\":\"" + cursor + "\"")
                 + (partial ? ",\"partial\":true" : "")
                 + (upToDate ? ",\"upToDate\":true}" : "}");
-        return (hasData() ? "event: data\n" + format.dataLines(body) + end + control + "\n\n" : control + end)
-                .getBytes(StandardCharsets.UTF_8);
+        return hasData() ? end + control + "\n\n" : control + end;
     }
 }

@@ -6,24 +6,21 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.JsonErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Converts between JSON bodies and records. Messages keep their bytes, so numbers keep their precision. Stateless. */
+/** Splits a JSON body into records. Messages keep their bytes, so numbers keep their precision. Stateless. */
 final class JsonMessages {
     /** Bounds the objects of one append, which are much larger than minimal messages. */
     static final int MAX_MESSAGES = 250_000;
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // the table would retain the clients' names
             .build();
 
@@ -75,28 +72,5 @@ final class JsonMessages {
         int start = (int) parser.currentTokenLocation().getCharOffset();
         parser.skipChildren().finishToken();
         return new String(text, start, (int) parser.currentLocation().getCharOffset() - start).getBytes(UTF_8);
-    }
-
-    /**
-     * Returns a record's value as exactly one array element. Kafka producers can write any bytes, so a value that is not
-     * JSON becomes a string, or {@code {"base64": ...}} if it is not UTF-8 either.
-     */
-    static byte[] element(byte[] value) {
-        try {
-            CharBuffer text = UTF_8.newDecoder().decode(ByteBuffer.wrap(value));
-            return isJson(text)
-                    ? value
-                    : ('"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"').getBytes(UTF_8);
-        } catch (CharacterCodingException e) {
-            return ("{\"base64\":\"" + Base64.getEncoder().encodeToString(value) + "\"}").getBytes(UTF_8);
-        }
-    }
-
-    private static boolean isJson(CharBuffer text) {
-        try (JsonParser parser = FACTORY.createParser(text.array(), 0, text.limit())) {
-            return parser.nextToken() != null && parser.skipChildren().nextToken() == null;
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

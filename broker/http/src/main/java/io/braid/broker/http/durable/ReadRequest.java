@@ -40,7 +40,7 @@ record ReadRequest(Mode mode, Optional<StreamOffset> offset, boolean fromEnd, lo
                 .filter(text -> text.matches("[0-9]{1,18}"))
                 .map(Long::parseLong)
                 .orElse(0L);
-        boolean resumes = mode == Mode.EVENTS && !lastEventId.orElse("").isEmpty();
+        boolean resumes = mode == Mode.EVENTS && lastEventId.isPresent();
         String text = resumes ? lastEventId.get() : query.apply("offset").orElse("-1");
         return text.equals("-1") || text.equals("now")
                 ? new ReadRequest(mode, Optional.empty(), text.equals("now"), cursor)

@@ -10,7 +10,6 @@ import io.braid.protocol.runtime.NodeRuntime;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -31,8 +30,8 @@ final class StreamEvents {
     private static final byte[] RETRY = "retry:1000\n".getBytes(StandardCharsets.UTF_8);
     private static final int MAX_HELD_BYTES = 4 << 20;
 
-    /** The memory that a request reserves on admission covers smaller events. */
-    private static final int SMALL_BYTES = 2 << 10;
+    /** A line break becomes six bytes. */
+    private static final int MAX_EXPANSION = 6;
 
     /** Readers of one page share its events if these values are equal. */
     private record Encoding(StreamFormat format, long cursor, boolean closed) {}
@@ -70,15 +69,6 @@ final class StreamEvents {
         return source.format() == StreamFormat.BINARY ? response.with("stream-sse-data-encoding", "base64") : response;
     }
 
-    /** Replaces a temporary failure with an empty response, because {@code EventSource} gives up after an error status. */
-    static Response retryLater(Throwable failure) {
-        Throwable cause = Errors.maybeUnwrapException(failure);
-        if ((cause instanceof HttpError error ? error : HttpError.of(Errors.forException(cause))).isRetriable()) {
-            return Response.events(EventStream::end);
-        }
-        throw new CompletionException(cause);
-    }
-
     private void start(EventStream opened) {
         stream = opened;
         renewAtMs = runtime.monotonicMs() + source.limitWaitMs(HEARTBEAT_MS);
@@ -113,11 +103,17 @@ final class StreamEvents {
         if (!page.oversized().isEmpty()) {
             subscription.close(); // it would continue after the batch
         }
-        if (unsent != null || isIncomplete(chunk)) {
-            offer(unsent == null ? chunk : chunk.after(unsent));
+        if (unsent != null) {
+            charge(unsent.body().length + 2 * chunk.body().length);
+            offer(chunk.after(unsent));
+        } else if (isIncomplete(chunk) || !chunk.isSmall()) {
+            offer(chunk);
         } else {
             Encoding encoding = new Encoding(source.format(), request.nextCursor(runtime.wallMs()), chunk.closed());
-            send(page.encoded(encoding, shared -> chunk.events(encoding.format(), encoding.cursor())), chunk.closed());
+            send(
+                    page.encoded(encoding, shared -> chunk.events(encoding.format(), encoding.cursor())
+                            .next()),
+                    chunk.closed());
         }
     }
 
@@ -134,7 +130,9 @@ final class StreamEvents {
 
     private void sendUnshared(Chunk chunk) {
         unsent = null;
-        send(chunk.events(source.format(), request.nextCursor(runtime.wallMs())), chunk.closed());
+        int bytes = chunk.body().length;
+        charge(bytes + MAX_EXPANSION * Math.min(bytes, StreamFormat.SLICE_BYTES));
+        afterSending(stream.send(chunk.events(source.format(), request.nextCursor(runtime.wallMs()))), chunk.closed());
     }
 
     private boolean isIncomplete(Chunk chunk) {
@@ -145,7 +143,11 @@ final class StreamEvents {
 
     private void send(byte[] events, boolean last) {
         charge(events.length);
-        then(stream.send(events), sent -> {
+        afterSending(stream.send(events), last);
+    }
+
+    private void afterSending(CompletableFuture<Void> sending, boolean last) {
+        then(sending, sent -> {
             charge(0);
             if (last) {
                 stream.end();
@@ -157,7 +159,7 @@ final class StreamEvents {
 
     private void charge(int sendingBytes) {
         int bytes = sendingBytes + (unsent == null ? 0 : unsent.body().length);
-        if (charged || bytes > SMALL_BYTES) {
+        if (charged || bytes > StreamSource.SMALL_BYTES) {
             call.memory().resize(bytes);
             charged = bytes > 0;
         }

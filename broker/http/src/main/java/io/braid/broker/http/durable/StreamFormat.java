@@ -2,18 +2,22 @@ package io.braid.broker.http.durable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
-import org.apache.kafka.common.utils.Utils;
+import java.util.Objects;
+import java.util.function.IntConsumer;
 
 /** The three ways in which a content type maps records to bodies and events. */
 enum StreamFormat {
     JSON,
     TEXT,
     BINARY;
+
+    /** The size of the data to encode at a time. A multiple of three, so that base64 needs no padding. */
+    static final int SLICE_BYTES = 48 << 10;
 
     static StreamFormat of(String contentType) {
         String type = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
@@ -25,34 +29,58 @@ enum StreamFormat {
         return body.length == 0 ? List.of() : this == JSON ? JsonMessages.split(body) : List.of(body);
     }
 
-    /** Joins record values, which are null for tombstones. Returns no bytes for no values, even in JSON. */
-    byte[] join(List<ByteBuffer> values) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        for (ByteBuffer value : values) {
-            if (this == JSON) {
-                body.write(body.size() == 0 ? '[' : ',');
-                body.writeBytes(value == null ? "null".getBytes(UTF_8) : JsonMessages.element(Utils.toArray(value)));
-            } else if (value != null) {
-                body.writeBytes(Utils.toArray(value));
-            }
+    /**
+     * Joins record values, which are null for tombstones. Returns no bytes for no values, even in JSON.
+     *
+     * @param reserve receives the size of the result before it is allocated, and may throw
+     */
+    byte[] join(List<ByteBuffer> values, IntConsumer reserve) {
+        if (this != JSON || values.isEmpty()) {
+            List<ByteBuffer> present = values.stream().filter(Objects::nonNull).toList();
+            byte[] body =
+                    allocate(present.stream().mapToInt(ByteBuffer::remaining).sum(), reserve);
+            ByteBuffer out = ByteBuffer.wrap(body);
+            present.forEach(value -> out.put(value.duplicate()));
+            return body;
         }
-        if (this == JSON && !values.isEmpty()) {
-            body.write(']');
+        List<JsonElement> elements = values.stream().map(JsonElement::of).toList();
+        byte[] body =
+                allocate(elements.stream().mapToInt(JsonElement::sizeBytes).sum() + elements.size() + 1, reserve);
+        ByteBuffer out = ByteBuffer.wrap(body);
+        for (JsonElement element : elements) {
+            element.writeTo(out.put((byte) (out.position() == 0 ? '[' : ',')));
         }
-        return body.toByteArray();
+        out.put((byte) ']');
+        return body;
     }
 
-    /** Returns the {@code data} lines of an event. Each line break starts another, so a body cannot end the event. */
-    String dataLines(byte[] body) {
-        if (this == BINARY) {
-            return "data:" + Base64.getEncoder().encodeToString(body);
+    private static byte[] allocate(int bytes, IntConsumer reserve) {
+        reserve.accept(bytes);
+        return new byte[bytes];
+    }
+
+    /** Returns the end of the slice of a body that starts at an index. No character spans two slices. */
+    int sliceEnd(byte[] body, int from) {
+        int end = Math.min(body.length, from + SLICE_BYTES);
+        for (int i = 0; this != BINARY && i < 3 && end < body.length && (body[end] & 0xc0) == 0x80; i++) {
+            end++;
         }
-        return ("\n" + new String(body, UTF_8))
+        return end;
+    }
+
+    /** Encodes a slice of a body for the {@code data} lines of an event. Each line break starts another, so a body cannot end the event. */
+    String dataLines(byte[] body, int from, int end) {
+        if (this == BINARY) {
+            return Base64.getEncoder().encodeToString(Arrays.copyOfRange(body, from, end));
+        }
+        byte previous = from == 0 ? (byte) '\n' : body[from - 1];
+        int start = previous == '\r' && body[from] == '\n' ? from + 1 : from;
+        String lines = new String(body, start, end - start, UTF_8)
                 .replace("\r\n", "\n")
                 .replace('\r', '\n')
                 .replace("\n ", "\n  ") // clients remove one leading space
-                .replace("\n", "\ndata:")
-                .substring(1);
+                .replace("\n", "\ndata:");
+        return (previous == '\n' || previous == '\r') && lines.startsWith(" ") ? " " + lines : lines;
     }
 
     /** Returns whether text ends with an incomplete UTF-8 sequence, which an event cannot carry. */

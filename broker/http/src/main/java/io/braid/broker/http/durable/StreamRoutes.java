@@ -93,12 +93,32 @@ public record StreamRoutes(Cluster cluster, StreamStore store, SharedReader read
             Call call, String topic, StreamHeaders headers, ByteArrayInputStream body, StreamChange change) {
         String type = headers.contentType()
                 .orElseThrow(() -> HttpError.invalid("Content-Type is missing; send the stream's content type"));
-        return split(call, type, body).thenCompose(values -> {
-            if (values.isEmpty()) {
-                throw HttpError.invalid("the array is empty; send at least one message");
-            }
-            return store.append(call.client().sender(), topic, type, values, change);
-        });
+        return CompletableFuture.completedFuture(body)
+                .thenCompose(bytes -> split(call, type, bytes))
+                .thenCompose(values -> {
+                    if (values.isEmpty()) {
+                        throw HttpError.invalid("the array is empty; send at least one message");
+                    }
+                    return store.append(call.client().sender(), topic, type, values, change);
+                })
+                .exceptionallyCompose(failure -> conflictOr(call, topic, type, HttpError.unwrap(failure)));
+    }
+
+    /** The protocol reports a closed stream or another content type before a malformed body. */
+    private CompletableFuture<StreamResult> conflictOr(Call call, String topic, String type, HttpError error) {
+        if (!error.status().equals(HttpResponseStatus.BAD_REQUEST)) {
+            throw error;
+        }
+        return store.append(call.client().sender(), topic, type, List.of(), StreamChange.QUERY)
+                .thenApply(result -> {
+                    if (result.outcome() == Outcome.NOT_FOUND || result.outcome() == Outcome.WRONG_CONTENT_TYPE) {
+                        return result;
+                    }
+                    if (result.status().closed()) {
+                        return result.as(Outcome.CLOSED);
+                    }
+                    throw error;
+                });
     }
 
     private static CompletableFuture<List<byte[]>> split(Call call, String type, ByteArrayInputStream body) {
@@ -116,10 +136,9 @@ public record StreamRoutes(Cluster cluster, StreamStore store, SharedReader read
     }
 
     private CompletableFuture<Response> read(Call call, String topic) {
-        Optional<String> lastEventId = call.request().header("last-event-id");
-        ReadRequest request = ReadRequest.parse(call.query()::text, lastEventId);
+        ReadRequest request = ReadRequest.parse(call.query()::text, call.lastEventId());
         cluster.authorize(call, AclOperation.READ, topic);
-        CompletableFuture<Response> response = find(call, topic, request).thenCompose(found -> {
+        return find(call, topic, request).thenCompose(found -> {
             StreamSource source =
                     new StreamSource(call, store, reader, found.orElseThrow(() -> StreamResponses.missing(topic)));
             return source.first(request)
@@ -127,9 +146,6 @@ public record StreamRoutes(Cluster cluster, StreamStore store, SharedReader read
                             ? CompletableFuture.completedFuture(StreamEvents.open(call, source, request, chunk))
                             : new StreamPoll(call, source, request).respond(chunk, longPollMs));
         });
-        return request.mode() == ReadRequest.Mode.EVENTS && lastEventId.isPresent()
-                ? response.exceptionally(StreamEvents::retryLater)
-                : response;
     }
 
     /** An offset with an unknown topic id may belong to a stream that another node has just re-created. */

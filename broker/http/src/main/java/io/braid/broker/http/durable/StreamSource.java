@@ -22,6 +22,9 @@ import org.apache.kafka.common.record.internal.Record;
 
 /** Reads the chunks of one stream for one request. Owned by the request's event loop. */
 final class StreamSource {
+    /** The memory that a request reserves on admission covers smaller chunks and events. */
+    static final int SMALL_BYTES = 2 << 10;
+
     private static final int CHUNK_BYTES = 1 << 20;
     private static final long MIN_WAIT_MS = 100;
     private static final long OPEN = Long.MAX_VALUE;
@@ -158,11 +161,18 @@ final class StreamSource {
         byte[] body = page.encoded(
                 format,
                 shared ->
-                        format.join(shared.records().stream().map(Record::value).toList()));
+                        format.join(shared.records().stream().map(Record::value).toList(), this::reserve));
+        reserve(body.length); // another reader may have encoded the page
         boolean partial = !resumes && page.overtaken();
         return page.oversized().isEmpty()
                 ? chunk(body, page.nextPosition(), page.atEnd(), partial)
                 : chunk(body, page.positionAt(page.oversized().get(0).offset()), false, partial);
+    }
+
+    private void reserve(int bytes) {
+        if (bytes > SMALL_BYTES) {
+            call.memory().growTo(bytes);
+        }
     }
 
     private Chunk chunk(byte[] body, Position next, boolean atEnd, boolean partial) {

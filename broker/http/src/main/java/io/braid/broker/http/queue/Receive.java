@@ -172,7 +172,8 @@ final class Receive {
 
     private Response toResponse(int lockMs) {
         JsonBody received = out -> records.write(out, lock -> receipt(lock).encode(group));
-        Response response = Response.json(Fields.of("records", received).with("lockMs", lockMs));
+        Response response =
+                Response.records(Fields.of("records", received).with("lockMs", lockMs), call.memory()::growTo);
         call.memory().resize(response.bodyBytes());
         return response;
     }

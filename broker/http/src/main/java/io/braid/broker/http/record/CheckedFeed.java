@@ -5,7 +5,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * Reopens a scan or a read of the key index at its last event id after a leader change, which may have truncated a log. Used by one thread at a time.
+ * Reopens a scan or a read of the key index at its last event id after a leader change, which may have truncated a log, or after it has dropped a chunk. Used by one thread at a time.
  */
 final class CheckedFeed implements EventFeed {
     /** A feed, and the query whose {@link CursorEpochs} it uses. */
@@ -32,7 +32,7 @@ final class CheckedFeed implements EventFeed {
     @Override
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
         RecordQuery query = current.query();
-        if (query.epochs().leadersChanged()) {
+        if (query.epochs().leadersChanged() || current.feed().hasSkipped()) {
             return reopen.apply(lastId).thenApply(opened -> {
                 current = opened;
                 EventChunk chunk = new EventChunk(opened.query());

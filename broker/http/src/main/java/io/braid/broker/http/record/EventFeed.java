@@ -23,11 +23,16 @@ interface EventFeed {
     void addPosition(EventChunk chunk);
 
     /**
-     * Waits a limited time for events. If it fails, the next call starts at the same position.
+     * Waits a limited time for events. If it fails, the next call starts at the same position, unless {@link #hasSkipped}.
      *
      * @param charge receives the size of the chunk plus {@link #heldBytes}; throws if the memory budget is exhausted
      */
     CompletableFuture<EventChunk> next(LongConsumer charge);
+
+    /** Returns whether a failed call has passed records, so that the caller must open another feed at the last event id. */
+    default boolean hasSkipped() {
+        return false;
+    }
 
     /** Returns the heap size of the records that are buffered for later chunks. */
     default long heldBytes() {

@@ -20,7 +20,7 @@ final class KeyFeed implements EventFeed {
     private Set<ScanWarning> reported = Set.of();
     private EventFeed byOffset; // null until the stream has caught up
     private boolean closed;
-    private EventChunk unsent; // null unless the memory budget has rejected it
+    private boolean lostChunk;
 
     KeyFeed(KeyScan scan, Client client, RecordQuery query, ByOffset live) {
         this.scan = scan;
@@ -36,9 +36,6 @@ final class KeyFeed implements EventFeed {
 
     @Override
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
-        if (unsent != null) {
-            return CompletableFuture.completedFuture(unsent).thenApply(chunk -> charged(chunk, charge));
-        }
         if (byOffset != null || (scan.isDone() && !query.scans())) {
             return fetch(charge);
         }
@@ -82,11 +79,16 @@ final class KeyFeed implements EventFeed {
         }
     }
 
-    /** Keeps the chunk if the charge fails with an {@link HttpError}, because the scan has passed its records. */
+    @Override
+    public boolean hasSkipped() {
+        return lostChunk;
+    }
+
+    /** Drops the chunk if the charge fails with an {@link HttpError}, although the scan has passed its records. */
     private EventChunk charged(EventChunk chunk, LongConsumer charge) {
-        unsent = chunk;
+        lostChunk = true;
         charge.accept(chunk.size());
-        unsent = null;
+        lostChunk = false;
         return chunk;
     }
 }

@@ -18,7 +18,7 @@ final class KeyFilterReading {
         this.call = call;
         this.scan = scan;
         this.query = query;
-        this.page = new RecordPage(query);
+        this.page = new RecordPage(query, call.memory());
         this.startNs = call.client().runtime().nowNs();
     }
 

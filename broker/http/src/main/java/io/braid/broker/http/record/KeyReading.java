@@ -198,7 +198,7 @@ final class KeyReading {
         Fields fields = Fields.of("records", RecordJson.of(records, format))
                 .with("cursor", next.toText(key))
                 .with("end", all && !page.more());
-        Response response = Response.json(withState(fields, version, page, page.partial()));
+        Response response = Response.records(withState(fields, version, page, page.partial()), call.memory()::growTo);
         return version.isPresent() ? response.with("etag", '"' + version.get() + '"') : response;
     }
 
@@ -206,7 +206,7 @@ final class KeyReading {
         return read(
                 KeyQuery.latest(topic.name(), keys),
                 pages -> pages.size() == keys.size() && isComplete(pages.get(keys.size() - 1), 1),
-                pages -> Response.json(latest(keys, pages)));
+                pages -> Response.records(latest(keys, pages), call.memory()::growTo));
     }
 
     private Fields latest(List<byte[]> keys, List<Found> pages) {

@@ -102,8 +102,8 @@ final class KeySource implements KeyReader.Transport {
                 decoder.restartClock();
                 return CompletableFuture.completedFuture(pages);
             }
-            if (query.maxBytes() <= SMALL_BYTES) {
-                memory.add(bytes); // a first record may exceed the limit, and nothing else bounds such reads
+            if (query.maxBytes() <= EventFeed.FETCH_BYTES) {
+                memory.add(bytes); // a first record may exceed the limit, and such reads have no turn
             }
             return client.offLoop(() -> decoder.prepare(all)).thenApply(prepared -> pages);
         });

@@ -1,6 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
+import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.Page;
 import io.braid.broker.reader.Position;
 import io.braid.broker.reader.Subscription;
@@ -109,9 +110,12 @@ final class PartitionFeed implements EventFeed {
                     page.encoded(format, same -> encode(same, positions, true).toByteArray()));
             return chunk;
         };
+        // The charge covers the page and then its events, which escaping can double.
         CompletableFuture<EventChunk> encoded = plain && bytes <= KeySource.SMALL_BYTES
                 ? CompletableFuture.completedFuture(encoding.get())
-                : CompletableFuture.runAsync(() -> charge.accept(page.heapBytes()), Runnable::run)
+                : CompletableFuture.runAsync(
+                                () -> charge.accept(Math.max(page.heapBytes(), Math.min(2 * bytes, Fetched.MAX_BYTES))),
+                                Runnable::run)
                         .thenCompose(charged -> client.offLoop(
                                 () -> decoder.prepare(page.records()).thenApply(ready -> encoding.get())))
                         .whenCompleteAsync((chunk, failure) -> {}, client.eventLoop());

@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
+import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.broker.reader.Position;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayDeque;
@@ -16,12 +17,14 @@ final class RecordPage {
     record Coverage(long scannedBytes, long scannedRecords, boolean start, boolean end, Set<ScanWarning> warnings) {}
 
     private final RecordQuery query;
+    private final Lease memory;
     private final boolean onlyLast;
     private final ArrayDeque<StoredRecord> records = new ArrayDeque<>();
     private long bytes;
     private long matchedRecords;
 
-    RecordPage(RecordQuery query) {
+    RecordPage(RecordQuery query, Lease memory) {
+        this.memory = memory;
         this.query = query;
         this.onlyLast = query.start().kind() == RecordQuery.StartKind.LAST;
     }
@@ -46,16 +49,18 @@ final class RecordPage {
         if (query.epochs().truncated()) {
             warnings.add(ScanWarning.LOG_TRUNCATED);
         }
-        return Response.json(Fields.of("records", RecordJson.of(records, query.format()))
-                .with("next", next)
-                .with("cursor", query.tag().appendTo(cursor))
-                .with("scannedBytes", coverage.scannedBytes())
-                .with("scannedRecords", coverage.scannedRecords())
-                .with("matchedRecords", matchedRecords)
-                .with("unevaluated", query.filter().drainUnevaluated().map(RecordJson::of))
-                .with("start", coverage.start())
-                .with("end", coverage.end())
-                .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings)));
+        return Response.records(
+                Fields.of("records", RecordJson.of(records, query.format()))
+                        .with("next", next)
+                        .with("cursor", query.tag().appendTo(cursor))
+                        .with("scannedBytes", coverage.scannedBytes())
+                        .with("scannedRecords", coverage.scannedRecords())
+                        .with("matchedRecords", matchedRecords)
+                        .with("unevaluated", query.filter().drainUnevaluated().map(RecordJson::of))
+                        .with("start", coverage.start())
+                        .with("end", coverage.end())
+                        .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings)),
+                memory::growTo);
     }
 
     /**

@@ -59,7 +59,7 @@ final class RecordReading {
         this.query = query;
         this.decoder = decoder;
 
-        this.page = new RecordPage(query);
+        this.page = new RecordPage(query, call.memory());
     }
 
     /**

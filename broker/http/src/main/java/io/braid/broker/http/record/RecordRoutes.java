@@ -12,7 +12,6 @@ import io.braid.broker.reader.SharedReader;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.limit.ConcurrencyLimiter;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,8 +77,8 @@ public final class RecordRoutes {
     }
 
     private CompletableFuture<Response> read(Call call, RecordStreams streams) {
-        boolean follows = call.request().method().equals("GET")
-                && call.request().header(HttpHeaderNames.ACCEPT).orElse("").contains("text/event-stream");
+        boolean follows =
+                call.request().method().equals("GET") && call.request().acceptsEvents();
         return follows
                 ? call.client().offLoop(() -> streams.open(call))
                 : cluster.withTopic(call, topic -> readPage(call, topic, streams.forApplications()));
@@ -106,7 +105,8 @@ public final class RecordRoutes {
                     }
                     return query.scans()
                             ? readings.submit(call.holder(), () -> call.client()
-                                    .offLoop(() -> ScanReading.read(scanSource(call, topic, query), query, decoder)))
+                                    .offLoop(() -> ScanReading.read(
+                                            scanSource(call, topic, query), query, decoder, call.memory())))
                             : new RecordReading(call, readings, source, query, decoder).read(firstFetches);
                 });
     }
@@ -139,7 +139,7 @@ public final class RecordRoutes {
 
                         Optional<StoredRecord> found = at(offset, one, decoder);
                         if (found.isPresent()) {
-                            return Response.json(RecordJson.of(found.get(), format));
+                            return Response.records(RecordJson.of(found.get(), format), call.memory()::growTo);
                         }
                     }
                     throw new HttpError(

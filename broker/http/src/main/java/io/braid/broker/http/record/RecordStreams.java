@@ -53,8 +53,7 @@ record RecordStreams(
     /** Runs on an HTTP thread. */
     CompletableFuture<Response> open(Call call) {
         String name = call.path("topic");
-        Optional<String> last =
-                call.request().header("last-event-id").or(() -> call.query().text("lastEventId"));
+        Optional<String> last = call.lastEventId();
         Optional<TopicImage> topic = cluster.topic(call, name);
         if (topic.isPresent()) {
             return follow(call, topic.get(), last).thenApply(Response::events);
@@ -172,6 +171,7 @@ record RecordStreams(
     private CompletableFuture<EventFeed> withoutIndex(KeyFilters read, EventFeed.ByOffset live) {
         RecordQuery query = read.query();
         if (query.scans()) {
+            read.call().client().chargeScans(read.call().memory()::add);
             ScanSource shards =
                     new ScanSource(read.call().client(), cluster, read.source().topic(), query.selection());
             return readings.submit(

@@ -1,6 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.Response;
+import io.braid.broker.http.api.SharedCapacity.Lease;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,20 +18,20 @@ final class ScanReading {
     private final long startNs;
     private int throttledMs;
 
-    private ScanReading(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from) {
+    private ScanReading(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from, Lease memory) {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
         this.startNs = source.client().runtime().nowNs();
         this.progress = new ScanProgress(source, query, decoder, from);
         this.fetcher = new ScanFetcher(source, progress, decoder);
-        this.page = new RecordPage(query);
+        this.page = new RecordPage(query, memory);
         this.start = progress.cursor();
     }
 
-    static CompletableFuture<Response> read(ScanSource source, RecordQuery query, RecordDecoder decoder) {
+    static CompletableFuture<Response> read(ScanSource source, RecordQuery query, RecordDecoder decoder, Lease memory) {
         return ScanStart.resolve(source, query)
-                .thenCompose(from -> new ScanReading(source, query, decoder, from).step());
+                .thenCompose(from -> new ScanReading(source, query, decoder, from, memory).step());
     }
 
     private CompletableFuture<Response> step() {

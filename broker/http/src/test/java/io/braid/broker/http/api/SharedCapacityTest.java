@@ -1,9 +1,12 @@
 package io.braid.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.Principal;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SharedCapacityTest {
@@ -53,5 +56,23 @@ class SharedCapacityTest {
         lease.close();
         assertThat(take(Principal.ANONYMOUS, 1601)).isEqualTo(503);
         assertThat(take(Principal.ANONYMOUS, 1600)).isEqualTo(200);
+    }
+
+    @Test
+    void revocableLeaseGivesWayOnlyToAnotherHolderInNeed() {
+        List<String> revoked = new ArrayList<>();
+        for (int size : List.of(300, 400)) {
+            capacity.open(ALICE, new Principal("Holder", "of" + size), size)
+                    .makeRevocable(() -> revoked.add("of" + size));
+        }
+        assertThatThrownBy(() -> capacity.open(ALICE, new Principal("Holder", "of300"), 200))
+                .hasMessageContaining("holder");
+        capacity.open(ALICE, new Principal("Holder", "fits"), 100);
+        assertThat(revoked).isEmpty();
+
+        capacity.open(ALICE, new Principal("Holder", "needs"), 100);
+
+        assertThat(revoked).containsExactly("of400");
+        assertThat(capacity.used()).isEqualTo(500);
     }
 }

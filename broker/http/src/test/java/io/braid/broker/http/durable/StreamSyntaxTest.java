@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -166,7 +167,7 @@ class StreamSyntaxTest {
                 () -> mutate(pick("[1,\"a\\n\",{\"b\":[true]},[2]]", "{\"a\":null}", "\"text\"", "-1.5e3 ", "1],[2")),
                 text -> {
                     byte[] body = text.getBytes(random.nextBoolean() ? UTF_8 : ISO_8859_1);
-                    assertThat(tree(StreamFormat.JSON.join(Arrays.asList(ByteBuffer.wrap(body), null))))
+                    assertThat(tree(StreamFormat.JSON.join(Arrays.asList(ByteBuffer.wrap(body), null), size -> {})))
                             .hasSize(2);
                     List<JsonNode> messages = JsonMessages.split(body).stream()
                             .map(StreamSyntaxTest::tree)
@@ -179,7 +180,9 @@ class StreamSyntaxTest {
     @Test
     void textStaysInsideItsEvent() {
         fuzz(() -> combine("\n", "\r", " ", "event: control", "data:", "id:1", ":", "\0", "\u2028", "🙂"), text -> {
-            byte[] encoded = new Chunk(text.getBytes(UTF_8), OFFSET, true, false, false).events(StreamFormat.TEXT, 1);
+            byte[] encoded = new Chunk(text.getBytes(UTF_8), OFFSET, true, false, false)
+                    .events(StreamFormat.TEXT, 1)
+                    .next();
             List<String> lines = new String(encoded, UTF_8).lines().toList();
             assertThat(lines)
                     .filteredOn(line -> !line.startsWith("data:"))
@@ -240,5 +243,48 @@ class StreamSyntaxTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    @Test
+    void slicesOfALargeChunkFormTheSameEvent() {
+        for (int shift = 0; shift < 12; shift++) {
+            String text = "x".repeat(StreamFormat.SLICE_BYTES - shift) + "\r\n \r 🙂\n\n y";
+            assertThat(eventData(text, StreamFormat.TEXT))
+                    .isEqualTo(text.replace("\r\n", "\n").replace('\r', '\n'));
+            assertThat(Base64.getDecoder().decode(eventData(text, StreamFormat.BINARY)))
+                    .isEqualTo(text.getBytes(UTF_8));
+        }
+    }
+
+    private static String eventData(String body, StreamFormat format) {
+        StringBuilder events = new StringBuilder();
+        new Chunk(body.getBytes(UTF_8), OFFSET, true, false, false)
+                .events(format, 1)
+                .forEachRemaining(part -> events.append(new String(part, UTF_8)));
+        return events.toString()
+                .lines()
+                .skip(1)
+                .takeWhile(line -> line.startsWith("data:"))
+                .map(line -> line.replaceFirst("^data: ?", ""))
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Test
+    void bodyIsReservedAtItsExpandedSize() {
+        String text = "\"\\\n\u001bé" + "x".repeat(20_000);
+        List<ByteBuffer> values = Stream.of(text, "\0".repeat(100_000), "[" + "1,".repeat(20_000) + "1]", "")
+                .map(value -> ByteBuffer.wrap(value.getBytes(UTF_8)))
+                .toList();
+        int[] reserved = {0};
+
+        byte[] body = StreamFormat.JSON.join(values, size -> reserved[0] = size);
+
+        assertThat(body).hasSize(reserved[0]);
+        JsonNode messages = tree(body);
+        assertThat(messages.get(0).textValue()).isEqualTo(text);
+        assertThat(Base64.getDecoder().decode(messages.get(1).get("base64").textValue()))
+                .isEqualTo(new byte[100_000]);
+        assertThat(messages.get(2)).hasSize(20_001);
+        assertThat(messages.get(3).textValue()).isEmpty();
     }
 }

@@ -134,6 +134,30 @@ class DurableStreamsTest {
         assertThat(http.get(ROOT + "resumed?offset=-1&live=sse", "last-event-id", first)
                         .text())
                 .contains("event: data\ndata:[2]\nid:" + last + "\n\n");
+        assertThat(http.get(ROOT + "resumed?offset=-1&live=sse&lastEventId=" + first, "last-event-id", "")
+                        .text())
+                .contains("data:[2]\n");
+        assertThat(http.get(ROOT + "resumed?offset=now&live=sse&lastEventId=").text())
+                .doesNotContain("event: data");
+    }
+
+    @Test
+    void followsTheSmallRulesOfHttp() throws Exception {
+        write("PUT", "rules", "1", "stream-closed", "true");
+        http.send("PUT", ROOT + "open", "");
+
+        Reply head = http.send("HEAD", ROOT + "rules", "");
+        assertThat(head.headers().map()).containsKey("date").doesNotContainKey("content-length");
+        assertThat(http.send("DELETE", "/v1/topics/rules/keys/a", "").header("allow"))
+                .isEqualTo("GET, HEAD, POST");
+        assertThat(http.get("/v1/topics/rules/records", "accept", "application/json, text/event-stream; q=0")
+                        .header("content-type"))
+                .isEqualTo("application/json");
+        assertRejected(http.post(ROOT + "rules", "not JSON"), 409, "STREAM_CLOSED");
+        assertRejected(http.post(ROOT + "rules", "[]"), 409, "STREAM_CLOSED");
+        for (String path : List.of(ROOT + "open", "/v1/topics/open/records")) {
+            assertRejected(http.post(path, "{}", "content-encoding", "gzip"), 415, "Content-Encoding gzip");
+        }
     }
 
     @Test

@@ -532,7 +532,7 @@ class HttpLimitsTest {
     }
 
     private static String head(String user, String method, String path, String headers) {
-        return method + " " + path + " HTTP/1.1\r\nAuthorization: " + basic(user)
+        return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nAuthorization: " + basic(user)
                 + "\r\nContent-Type: application/json\r\n" + headers + "\r\n\r\n";
     }
 

@@ -292,7 +292,7 @@ class HttpQueuesTest {
         String body = "{\"topic\": \"" + name + "\", \"waitMs\": 30000}";
         String request = String.format(
                 Locale.ROOT,
-                "POST /v1/queues/%s/receive HTTP/1.1\r\nAuthorization: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
+                "POST /v1/queues/%s/receive HTTP/1.1\r\nHost: localhost\r\nAuthorization: %s\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s",
                 name,
                 basic("admin"),
                 body.length(),

@@ -426,8 +426,15 @@ class StreamListenerTest {
         String claims = "{'topics':['chat.1','big'],'operations':['read'],'sub':'ann'}";
         follow(Version.HTTP_2, token("app", claims));
 
-        assertStatuses(claims, "429 POST topics/big/history {\"key\":\"k\"}");
-        assertStatuses(claims.replace("ann", "ben"), "200 POST topics/big/history {\"key\":\"k\"}");
+        for (var expected : Map.of("ann", 1, "ben", 3).entrySet()) {
+            var page = http.post(
+                            "/v1/topics/big/history?access_token="
+                                    + token("app", claims.replace("ann", expected.getKey())),
+                            "{'key':'k'}")
+                    .json();
+            assertThat(page.get("records").size()).isEqualTo(expected.getValue());
+            assertThat(page.get("end").booleanValue()).isEqualTo(expected.getValue() == 3);
+        }
     }
 
     @Test
@@ -549,21 +556,73 @@ class StreamListenerTest {
         assertThat(sendAs("carol", "owner", "GET", stream, "").status()).isEqualTo(200);
     }
 
-    /** Announces a body without sending it, and returns the status: 100 if the node has reserved its memory. */
-    private String reserve(String holder) throws Exception {
+    /** Starts an upload of 6 MB, and sends a part of it. */
+    private Socket stall(String holder, int sentBytes) throws Exception {
         Socket socket = tls.getSocketFactory()
                 .createSocket(
                         "127.0.0.1",
                         URI.create("https://" + node.streamAddress()).getPort());
         open.add(socket);
-        String token = token(
-                "app",
-                "{'topics':['other'],'operations':['write'],'sub':'" + holder + "','jti':'" + open.size() + "'}");
+        socket.setSoTimeout(60_000);
+        String token = token("app", "{'topics':['other'],'operations':['write'],'sub':'" + holder + "'}");
         socket.getOutputStream()
-                .write(("POST /v1/topics/other/records HTTP/1.1\r\nauthorization: Bearer " + token
+                .write(("POST /v1/topics/other/records HTTP/1.1\r\nhost: localhost\r\nauthorization: Bearer " + token
                                 + "\r\ncontent-type: application/json\r\nexpect: 100-continue\r\ncontent-length: 6000000\r\n\r\n")
                         .getBytes(StandardCharsets.UTF_8));
+        assertThat(statusOf(socket)).isEqualTo("100");
+        socket.getInputStream().skipNBytes(" Continue\r\n\r\n".length());
+        socket.getOutputStream().write(new byte[sentBytes]);
+        return socket;
+    }
+
+    private static String statusOf(Socket socket) throws Exception {
         return new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8).substring(9);
+    }
+
+    private Socket stallLarge(String holder) throws Exception {
+        double before = usedBytes();
+        Socket socket = stall(holder, 5_999_999);
+        Waits.await("the body is charged").until(() -> usedBytes() > before + 5_900_000);
+        return socket;
+    }
+
+    private double usedBytes() throws Exception {
+        return admin.get("/metrics")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith("braid_stream_memory_used_bytes"))
+                .mapToDouble(line -> Double.parseDouble(line.replaceAll(".* ", "")))
+                .sum();
+    }
+
+    @Test
+    void pageCanReadTheErrorForOversizedHeaders() throws Exception {
+        var reply = clients.get(Version.HTTP_1_1)
+                .get(RECORDS, "origin", ORIGIN, "cookie", "x".repeat(HttpLimits.MAX_HEADER_BYTES));
+
+        assertThat(reply.status()).isEqualTo(431);
+        assertThat(reply.header("access-control-allow-origin")).isEqualTo("*");
+    }
+
+    @Test
+    void historyOfAPostedKeyEvaluatesPreconditions() throws Exception {
+        String path = "/v1/topics/chat.1/history?access_token=" + token("app", READER);
+        String tag = http.post(path, "{'key':'a'}").header("etag");
+
+        assertThat(http.post(path, "{'key':'a'}", "if-match", tag).status()).isEqualTo(200);
+        assertThat(http.post(path, "{'key':'a'}", "if-match", "\"other\"").status())
+                .isEqualTo(412);
+        assertThat(http.post(path, "{'key':'a'}", "if-none-match", tag).status())
+                .isEqualTo(412);
+    }
+
+    @Test
+    void announcedBodiesHoldNoMemory() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            stall("user-" + i, 0);
+        }
+
+        assertThat(usedBytes()).isLessThan(200_000);
     }
 
     @Test
@@ -579,11 +638,24 @@ class StreamListenerTest {
             unit = "% of the listener's memory",
             error = "HTTP 429")
     void holderAndIssuerLeaveMemoryForOthers() throws Exception {
-        assertThat(List.of(reserve("ann"), reserve("ann"), reserve("ben"))).containsExactly("100", "429", "100");
+        stallLarge("ann");
+        stallLarge("ben");
+        String claims = "{'topics':['chat.1','other'],'operations':['read','write'],'sub':'ann'}";
+        assertStatuses(claims, "429 GET topics/chat.1/records");
 
-        Waits.await("the issuer has used its share")
-                .pollInterval(Duration.ofMillis(1))
-                .until(() -> reserve("user-" + open.size()).equals("429"));
+        // The issuer's share has no room for a third large body, until a stalled one gives way.
+        String large = "{\"value\":1" + " ".repeat(5_900_000) + "}";
+        String path = "/v1/topics/other/records?access_token=" + token("app", claims.replace("ann", "cy"));
+        Waits.await("a stalled upload gives way")
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    var reply = clients.get(Version.HTTP_1_1).post(path, large);
+                    if (reply.status() != 200) {
+                        assertThat(reply.text()).contains("a user may have");
+                    }
+                    return reply.status() == 200;
+                });
+        Waits.await("one upload remains").until(() -> usedBytes() > 5_900_000 && usedBytes() < 7_000_000);
 
         assertThat(http.get(RECORDS + "?access_token=" + token("alice", READER)).error())
                 .isEqualTo("TOPIC_AUTHORIZATION_FAILED");

@@ -13,6 +13,7 @@ import io.braid.protocol.network.DescriptorBudget;
 import io.braid.protocol.network.ListenerSecurity;
 import io.braid.protocol.network.NetworkListener;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -102,7 +103,7 @@ class StreamServerTest {
             unit = "% in addition to the listener's memory",
             error = "the oldest connection of the busiest address is closed")
     void idleConnectionsEvictOnlyEachOther() throws Exception {
-        List<Socket> admitted = List.of(send("GET /v1/admit HTTP/1.1\r\n\r\n"), sendHttp2("/v1/admit", 1));
+        List<Socket> admitted = List.of(send("GET /v1/admit HTTP/1.1\r\nhost: x\r\n\r\n"), sendHttp2("/v1/admit", 1));
         List<Exchange> waiting = List.of(exchanges.take(), exchanges.take());
         Socket oldest = send("");
 
@@ -154,5 +155,55 @@ class StreamServerTest {
 
         waiting.respond(Response.json(Map.of("alive", true)));
         readUntil(other, "alive");
+    }
+
+    @Test
+    void rejectsAnotherTransferCodingAndAMissingHost() throws Exception {
+        readUntil(
+                send("POST /v1/admit HTTP/1.1\r\nhost: x\r\ntransfer-encoding: gzip, chunked\r\n\r\n"),
+                "HTTP/1.1 501 ");
+        readUntil(send("GET /v1/admit HTTP/1.1\r\n\r\n"), "the Host header is missing");
+
+        assertThat(exchanges).isEmpty();
+    }
+
+    @Test
+    void halfClosedConnectionGetsItsResponses() throws Exception {
+        Socket client = send("GET /v1/admit HTTP/1.1\r\nhost: x\r\n\r\n");
+        client.shutdownOutput();
+        Exchange waiting = exchanges.take();
+        readUntil(send("malformed\r\n\r\n"), " 400 "); // the event loop has read both connections
+
+        waiting.respond(Response.json(Map.of("alive", true)));
+
+        assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+                .contains("alive");
+    }
+
+    @Test
+    void onlyAReconnectingReaderIsSparedATemporaryError() throws Exception {
+        Map<String, String> responses = Map.of(
+                "?key=a HTTP/1.1\r\naccept: text/event-stream\r\nlast-event-id: 0:1", "\nretry: 3000\n\n",
+                "?live=sse&lastEventId=1 HTTP/1.1", "\nretry: 3000\n\n",
+                "?key=a HTTP/1.1\r\naccept: text/event-stream", "HTTP/1.1 503 ",
+                "?key=a HTTP/1.1\r\nlast-event-id: 0:1", "HTTP/1.1 503 ");
+        for (var expected : responses.entrySet()) {
+            Socket client = send("GET /v1/records" + expected.getKey() + "\r\nhost: x\r\n\r\n");
+            exchanges
+                    .take()
+                    .respond(Response.empty(HttpResponseStatus.SERVICE_UNAVAILABLE)
+                            .with("retry-after", "3"));
+            readUntil(client, expected.getValue());
+        }
+    }
+
+    @Test
+    void stopSendsGoAway() throws Exception {
+        Socket client = sendHttp2("/v1/admit", 1);
+        exchanges.take();
+
+        server.close();
+
+        readUntil(client, "\0\0\10\7\0\0\0\0\0\0\0\0\1\0\0\0\0"); // last stream 1, NO_ERROR
     }
 }

@@ -367,6 +367,7 @@ class RegistryApiTest {
                 sockets.add(connect(
                         """
                         POST /subjects/shop.x HTTP/1.1\r
+                        Host: localhost\r
                         Content-Type: application/json\r
                         Content-Length: 9\r
                         Expect: 100-continue\r
