@@ -224,8 +224,19 @@ class ProduceAndConsumeTest {
     }
 
     @Test
+    void shareGroupReadsEarlierJobsAndHonorsDelaysThatFitTheRetention() {
+        run("", "topics create chores --partitions 1");
+        assertThat(run("never", "produce chores --delay 10d").err()).contains("retention.ms");
+        run("later", "produce chores --delay 1h");
+        run("now", "produce chores");
+
+        assertThat(run("", "consume chores --share-group chores --max 1").out().lines())
+                .containsExactly("now");
+    }
+
+    @Test
     void delayOptionsSetTheHeaders() {
-        run("", "topics create later --partitions 1");
+        run("", "topics create later --partitions 1 --config retention.ms=-1");
         run("a", "produce later --delay 1m30s");
         run("b", "produce later --deliver-at 2027-01-31T10:00:00Z");
 

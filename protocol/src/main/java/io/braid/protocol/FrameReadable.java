@@ -3,6 +3,7 @@ package io.braid.protocol;
 import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
+import io.braid.protocol.message.ShareExtensions;
 import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamStateTag;
 import io.braid.protocol.stream.StreamStatus;
@@ -150,6 +151,7 @@ public class FrameReadable implements Readable {
                 || tag == TopicIdTag.TAG
                 || ViewQuery.isField(tag, size)
                 || (tag == CopiedEndQuery.TAG && size == 0)
+                || (tag == ShareExtensions.BRAID_WORKER_TAG && size == 0)
                 || tag == RANGES_TAG
                 || tag == SLOTS_TAG) {
             List<RawTaggedField> kept = fields == null ? new ArrayList<>(1) : fields;

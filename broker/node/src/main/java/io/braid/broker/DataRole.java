@@ -35,6 +35,8 @@ import io.braid.broker.view.SkippedRecords;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
+import io.braid.log.retention.RetentionHolds;
+import io.braid.log.retention.RetentionPolicy;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectionState;
@@ -44,6 +46,9 @@ import io.braid.protocol.scan.ScanApis;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Wires the requests that write and read records, their quotas, and retention. Thread-safe after construction. */
@@ -63,6 +68,7 @@ final class DataRole implements Component {
 
     private volatile CompletableFuture<?> storingScans =
             CompletableFuture.completedFuture(null); // owned by the timer thread
+    private Function<IntPredicate, CompletableFuture<IntFunction<RetentionHolds>>> holds;
 
     DataRole(BrokerContext node, StoredLimits stored) {
         this.node = node;
@@ -191,13 +197,18 @@ final class DataRole implements Component {
     @Override
     public void schedule(Scheduler scheduler) {
         new RetentionSchedule(
-                        node.runtime(),
-                        node.shards()::retain,
-                        node.metadata()::image,
-                        node.topicSettings(),
-                        scans.expiryKeys())
+                        node.runtime(), this::retain, node.metadata()::image, node.topicSettings(), scans.expiryKeys())
                 .start(scheduler, node.config().get(NodeKeys.RETENTION_CHECK_INTERVAL_MS));
         scheduler.every(STORE_SCANS_INTERVAL_MS, this::storeScans);
+    }
+
+    /** Sets the source of the records that retention must spare, by shard id. Call it before {@link #schedule}. */
+    void holdRecordsFor(Function<IntPredicate, CompletableFuture<IntFunction<RetentionHolds>>> readers) {
+        holds = readers;
+    }
+
+    private void retain(RetentionPolicy policy, IntPredicate selected) {
+        var unused = holds.apply(selected).thenAccept(byShard -> node.shards().retain(policy, selected, byShard));
     }
 
     private void storeScans() {

@@ -75,6 +75,7 @@ final class QueueRole implements Component {
                 deadLetters,
                 node.metrics().queues(),
                 node.metrics().queues()));
+        data.holdRecordsFor(service::holds);
         cluster = new ClusterQueues(node.id(), metadata, node.peers(), service);
         SharedBudget slots = new SharedBudget(
                 ShareGroupKeys.MAX_SHARE_SESSIONS.name(),
@@ -101,8 +102,12 @@ final class QueueRole implements Component {
     private Retention retention(TopicImage topic) {
         TopicSettings settings = node.settings(topic);
         return settings.delete() && !RetentionPause.covers(node.metadata().image(), topic)
-                ? new Retention(settings.retentionMs(), settings.retentionBytes(), settings.compact())
-                : new Retention(-1, -1, settings.compact());
+                ? new Retention(
+                        settings.retentionMs(),
+                        settings.retentionBytes(),
+                        settings.compact(),
+                        !settings.retentionChosen())
+                : new Retention(-1, -1, settings.compact(), false);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.braid.image.TopicImage;
 import io.braid.log.retention.ExpiryMarks;
 import io.braid.log.retention.LocalRetention;
 import io.braid.log.retention.Retention;
+import io.braid.log.retention.RetentionHolds;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.ArrayList;
@@ -38,10 +39,12 @@ final class TopicRetention implements RetentionPolicy {
     /** The most recent changes, oldest first. */
     private final List<Change> changes;
 
+    private final RetentionHolds requested;
+
     private record Change(long version, Uuid topic) {}
 
     TopicRetention(NodeRuntime runtime, ClusterImage image, TopicSettingsCache settings, ExpiryKeys expiryKeys) {
-        this(runtime, image, settings, expiryKeys, image.version(), List.of());
+        this(runtime, image, settings, expiryKeys, image.version(), List.of(), RetentionHolds.NONE);
     }
 
     private TopicRetention(
@@ -50,7 +53,9 @@ final class TopicRetention implements RetentionPolicy {
             TopicSettingsCache settings,
             ExpiryKeys expiryKeys,
             long completeFrom,
-            List<Change> changes) {
+            List<Change> changes,
+            RetentionHolds requested) {
+        this.requested = requested;
         this.runtime = runtime;
         this.image = image;
         this.settings = settings;
@@ -82,7 +87,7 @@ final class TopicRetention implements RetentionPolicy {
         int dropped = Math.max(0, all.size() - MAX_CHANGED_TOPICS);
         long from = dropped == 0 ? completeFrom : all.get(dropped - 1).version();
         return new TopicRetention(
-                runtime, later, settings, expiryKeys, from, List.copyOf(all.subList(dropped, all.size())));
+                runtime, later, settings, expiryKeys, from, List.copyOf(all.subList(dropped, all.size())), requested);
     }
 
     @Override
@@ -99,6 +104,36 @@ final class TopicRetention implements RetentionPolicy {
                     ? LocalRetention.UNLIMITED
                     : new LocalRetention(found.localRetentionMs(), found.localRetentionBytes());
         });
+    }
+
+    @Override
+    public RetentionPolicy with(RetentionHolds holds) {
+        return new TopicRetention(runtime, image, settings, expiryKeys, completeFrom, changes, holds);
+    }
+
+    /** Ignores the holds on topics whose {@code retention.ms} somebody has chosen. */
+    @Override
+    public RetentionHolds holds() {
+        return new RetentionHolds() {
+            @Override
+            public long offset(Uuid topic, int storedAs) {
+                return unlessChosen(topic, requested.offset(topic, storedAs));
+            }
+
+            @Override
+            public long logOffset(Uuid topic) {
+                return unlessChosen(topic, requested.logOffset(topic));
+            }
+        };
+    }
+
+    private long unlessChosen(Uuid id, long held) {
+        return held == RetentionHolds.NOTHING
+                        || image.peekTopic(id)
+                                .filter(topic -> settings.of(image, topic).retentionChosen())
+                                .isPresent()
+                ? RetentionHolds.NOTHING
+                : held;
     }
 
     @Override

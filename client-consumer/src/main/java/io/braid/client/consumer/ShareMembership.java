@@ -3,6 +3,8 @@ package io.braid.client.consumer;
 import io.braid.client.Coordinator;
 import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
+import io.braid.protocol.TaggedValues;
+import io.braid.protocol.message.ShareExtensions;
 import io.braid.protocol.page.PageApis;
 import java.util.List;
 import java.util.Objects;
@@ -80,6 +82,7 @@ final class ShareMembership {
                 .setMemberId(context.memberId())
                 .setMemberEpoch(epoch)
                 .setSubscribedTopicNames(confirmed ? null : topics);
+        TaggedValues.add(request, ShareExtensions.BRAID_WORKER_TAG, new byte[0]);
         inFlight = true;
         confirmed = false;
         link.request(VERSION, request, ShareGroupHeartbeatResponseData.class).whenComplete((response, failure) -> {

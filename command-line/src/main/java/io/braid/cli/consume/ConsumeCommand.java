@@ -109,7 +109,7 @@ public final class ConsumeCommand extends ClientCommand {
             names = "--share-group",
             paramLabel = "GROUP",
             description =
-                    "Join this share group, and accept each record after printing it. The group's settings decide where it starts; see braid queues.")
+                    "Join this share group, and accept each record after printing it. A new group starts at the earliest record by default; see braid queues.")
     private Optional<String> shareGroup = Optional.empty();
 
     @Option(

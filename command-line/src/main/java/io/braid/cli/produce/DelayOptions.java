@@ -23,7 +23,7 @@ final class DelayOptions {
             names = "--delay",
             paramLabel = "DURATION",
             description =
-                    "Deliver each record this long after it is sent, such as 30s or 2h. Applies only to share groups with share.delay.enable=true, and must not exceed the topic's retention.")
+                    "Deliver each record this long after it is sent, such as 30s or 2h. Applies only to share groups, and must not exceed the topic's retention.")
     private Optional<String> delay = Optional.empty();
 
     @Option(

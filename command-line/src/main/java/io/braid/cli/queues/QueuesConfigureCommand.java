@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "configure",
         description = {
             "Show or change the settings of a share group.",
-            "The group need not exist yet. Set share.auto.offset.reset before its first fetch."
+            "The group need not exist yet. Braid's own workers give it safer defaults than Kafka's share consumers."
         })
 final class QueuesConfigureCommand extends ClientCommand {
     @Parameters(paramLabel = "GROUP", description = "The group id.")

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "redrive",
         description = {
-            "Offer a share group's dead-lettered records to it again.",
+            "Offer a share group's dead-lettered records, and records that are out of attempts, to it again.",
             "The records must still be in their topics. The dead-letter topic and other groups are not affected."
         })
 final class QueuesRedriveCommand extends ReportCommand {

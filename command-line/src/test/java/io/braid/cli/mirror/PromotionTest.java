@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -162,6 +164,31 @@ class PromotionTest {
 
         succeed(target, "mirror promote jobs");
         assertThat(succeed(target, "mirror status jobs")).contains("starts later here than at the source in jobs.a-0");
+    }
+
+    @Test
+    void afterAForcedPromotionKafkasShareConsumerReceivesTheCopiedJobs() throws Exception {
+        succeed(source, "topics create lost.jobs");
+        succeed(source, "topics create lost.view --config view.of=lost.j");
+        write("lost.jobs", 0);
+        createLink("lost");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(succeed(target, "mirror status lost"))
+                .contains("copied-records=1"));
+        await().atMost(TIMEOUT)
+                .until(() -> targetAdmin.listTopics().names().get().contains("lost.view"));
+
+        succeed(target, "mirror promote lost --force");
+        succeed(target, "mirror delete lost");
+
+        for (String topic : List.of("lost.jobs", "lost.view")) {
+            Map<String, Object> config = Map.of("bootstrap.servers", target.bootstrap(), "group.id", topic);
+            try (var worker =
+                    new KafkaShareConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+                worker.subscribe(List.of(topic));
+                await().atMost(TIMEOUT)
+                        .until(() -> !worker.poll(Duration.ofMillis(100)).isEmpty());
+            }
+        }
     }
 
     @Test

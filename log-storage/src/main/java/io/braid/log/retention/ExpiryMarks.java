@@ -101,27 +101,46 @@ public final class ExpiryMarks {
                 .isEmpty()) {
             return;
         }
-        PartitionView partition = views.of(state);
-        BatchLocation batch =
-                partition.lastRecordsBelow(newLogStart, state.aborted()).orElse(null);
-        if (batch == null) {
+        Expired expired = lastBelow(state, index, newLogStart);
+        if (expired == null) {
             return;
         }
-        BatchCursor row = index.from(batch.baseOffset());
-        long lastOffset = Math.min(batch.lastOffset(), newLogStart - 1);
-        Expired expired = new Expired(partition, batch, row.next() ? row.lsn() : -1, lastOffset);
-        for (int key : selections.including(state.topicId(), state.partition(), lastOffset)) {
+        for (int key : selections.including(state.topicId(), state.partition(), expired.lastOffset())) {
             if (!last.containsKey(key) || expired.follows(last.get(key))) {
                 last.put(key, expired);
             }
         }
     }
 
+    /** Returns the log-wide offset after a partition's last record below an offset, or 0 if it has none. */
+    long logOffsetBelow(PartitionState state, PartitionIndex index, long offset) throws IOException {
+        Expired found = lastBelow(state, index, offset);
+        return found == null ? 0 : endOf(found);
+    }
+
+    /** Returns null if the partition has no record below the offset. */
+    private Expired lastBelow(PartitionState state, PartitionIndex index, long offset) throws IOException {
+        PartitionView partition = views.of(state);
+        BatchLocation batch =
+                partition.lastRecordsBelow(offset, state.aborted()).orElse(null);
+        if (batch == null) {
+            return null;
+        }
+        BatchCursor row = index.from(batch.baseOffset());
+        return new Expired(partition, batch, row.next() ? row.lsn() : -1, Math.min(batch.lastOffset(), offset - 1));
+    }
+
+    private long endOf(Expired expired) throws IOException {
+        return offsets.of(expired.lsn())
+                + expired.lastOffset()
+                - expired.batch().baseOffset()
+                + 1;
+    }
+
     /** Adds the marks since the last call. Only these batches need an LSN, which may cost a read from the disk. */
     void drainTo(List<LogStartAdvance> advances, TableReader partitions) throws IOException {
         for (Map.Entry<Integer, Expired> mark : last.entrySet()) {
-            BatchLocation batch = mark.getValue().batch();
-            long end = offsets.of(mark.getValue().lsn()) + mark.getValue().lastOffset() - batch.baseOffset() + 1;
+            long end = endOf(mark.getValue());
             int key = mark.getKey();
             ExpiryHistory history = histories.get(key);
             if (history == null) {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.Uuid;
  *   <li>A batch was appended to a partition with {@code retention.bytes}.
  *   <li>The topic's settings have changed. Its segments then count as unchecked, as do all segments in a new leader
  *       epoch.
- *   <li>The log start offset was moved, or was held back by an open transaction; see {@link RetentionChecks#revisit}.
+ *   <li>The log start offset was moved, or was held back by an open transaction or by {@link RetentionHolds}; see {@link RetentionChecks#revisit}.
  * </ul>
  *
  * <p>A scan first determines which segments are due, and then merges their directories, so that it visits partitions in
@@ -72,6 +72,7 @@ public final class PartitionRetention implements RetentionScan {
     private TableReader partitions;
     private SettingsLookup settings;
     private ExpiryMarks marks;
+    private RetentionHolds holds;
     private long policyVersion;
     private long nowMs;
     /** The topics whose settings have changed, or null if no earlier result is valid. */
@@ -139,6 +140,7 @@ public final class PartitionRetention implements RetentionScan {
         partitions = log.tables().reader();
         settings = new SettingsLookup(policy);
         marks = new ExpiryMarks(log.views(), log.offsets(), policy.selections());
+        holds = policy.holds();
         policyVersion = policy.version();
         nowMs = policy.referenceTimeMs(wallClockMs);
         boolean continues = before.leaderEpoch() == leaderEpoch
@@ -251,9 +253,16 @@ public final class PartitionRetention implements RetentionScan {
         }
         Retention retention = settings.of(key.idMsb(), key.idLsb());
         long start = new RetentionRule(state, log.index().of(state), search, retention).logStartOffset(nowMs);
+        long limit = start > state.logStartOffset() ? firstHeld(state, start) : start;
+        if (limit < start && retention.endsBySize()) {
+            Retention bySize = new Retention(-1, retention.bytes(), retention.segmentMs(), retention.segmentBytes());
+            limit = Math.max(
+                    limit, new RetentionRule(state, log.index().of(state), search, bySize).logStartOffset(nowMs));
+        }
         // The transaction may commit before the result is applied, and this scan has not seen its marker.
-        if (start > state.firstOpenOffset()) {
-            start = state.firstOpenOffset();
+        limit = Math.min(limit, state.firstOpenOffset());
+        if (start > limit) {
+            start = limit;
             if (heldBack.size() <= RetentionProgress.MAX_REVISITS) {
                 heldBack.add(key);
             }
@@ -262,6 +271,27 @@ public final class PartitionRetention implements RetentionScan {
             advances.add(new LogStartAdvance(key.idMsb(), key.idLsb(), key.partition(), start));
             marks.add(state, log.index().of(state), start);
         }
+    }
+
+    /** Returns the first offset that a hold includes, or {@code end} if there is none below it. */
+    private long firstHeld(PartitionState state, long end) throws IOException {
+        long high = Math.min(end, holds.offset(state.topicId(), state.partition()));
+        long logOffset = holds.logOffset(state.topicId());
+        long low = state.logStartOffset();
+        if (logOffset == RetentionHolds.NOTHING
+                || high <= low
+                || marks.logOffsetBelow(state, log.index().of(state), high) <= logOffset) {
+            return high;
+        }
+        while (high - low > 1) {
+            long middle = low + (high - low) / 2;
+            if (marks.logOffsetBelow(state, log.index().of(state), middle) <= logOffset) {
+                low = middle;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     @Override

@@ -36,6 +36,16 @@ public interface RetentionPolicy {
         return nowMs;
     }
 
+    /** Returns these settings for the check of one log, whose readers request some holds. */
+    default RetentionPolicy with(RetentionHolds requested) {
+        return this;
+    }
+
+    /** Returns the holds that apply. */
+    default RetentionHolds holds() {
+        return RetentionHolds.NONE;
+    }
+
     /** Returns the views and scans that need {@link ExpiryMarks}, for one check. */
     default ExpiryMarks.Selections selections() {
         return (topic, storedAs, offset) -> List.of();

@@ -17,5 +17,8 @@ public final class ShareExtensions {
     /** The header with the delay after the record's timestamp, as text: milliseconds or an ISO 8601 duration. */
     public static final String DELIVER_AFTER = "braid.deliver.after";
 
+    /** The empty tagged field with which a ShareGroupHeartbeat requests Braid's defaults for its group. */
+    public static final int BRAID_WORKER_TAG = 10_076;
+
     private ShareExtensions() {}
 }

@@ -12,6 +12,7 @@ import io.braid.broker.config.DynamicConfigs;
 import io.braid.broker.config.GroupConfigs;
 import io.braid.broker.config.LoggerLevels;
 import io.braid.broker.config.NodeKeys;
+import io.braid.broker.config.QueueDefaults;
 import io.braid.broker.config.RuleName;
 import io.braid.broker.config.TopicConfigs;
 import io.braid.broker.config.TopicDefaultKeys;
@@ -179,7 +180,7 @@ public record ResourceConfigs(
                                 .map(entry -> withEffectiveDefault(image, entry))
                                 .toList())
                         .orElseGet(() -> describeTopic(image, resource.name(), set, dynamic));
-            case GROUP -> groups.describe(set, dynamic);
+            case GROUP -> groups.describe(set, QueueDefaults.of(image, resource.name()), dynamic);
             case BROKER ->
                 brokers.describe(brokerConfigs(dynamic, resource, set)).stream()
                         .map(entry -> withEffectiveDefault(image, entry))

@@ -73,7 +73,7 @@ final class BatchCheck {
         }
         int maxBytes = (int) Math.min(MAX_QUICK_BYTES, MAX_QUICK_EXPANSION * records.remaining());
         return checkWithoutRecords(records, rules).or(() -> RecordScan.inBuffer(records, rules, nowMs, maxBytes)
-                .filter(scan -> RecordRules.isAllowed(scan, rules, nowMs))
+                .filter(scan -> !scan.hasDelays() && RecordRules.isAllowed(scan, rules, nowMs))
                 .map(scan -> RecordRules.apply(records, scan, rules, nowMs)));
     }
 

@@ -13,6 +13,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * @param codec the codec of stored batches, or null to keep the producer's
  * @param maxRecordBytes the maximum decompressed size of a record in a compressed batch
  *     (max.decompressed.message.bytes)
+ * @param maxDelayMs the longest delay that a header may request, or {@link #UNCHECKED}
  * @param schemas null, except in the copy for one request to a topic with schema validation
  * @param keys null, except in the copy for one batch whose keys must be read
  */
@@ -24,21 +25,28 @@ public record BatchRules(
         boolean keysRequired,
         CompressionType codec,
         int maxRecordBytes,
+        long maxDelayMs,
         SchemaCheck schemas,
         KeyScan.Rules keys) {
 
     /** The maximum decompressed size of a batch. This protects consumers; the broker only streams the records. */
     public static final long MAX_DECOMPRESSED_BYTES = 512L << 20;
 
+    static final long UNCHECKED = -1;
+
+    BatchRules withAnyDelay() {
+        return with(UNCHECKED, schemas, keys);
+    }
+
     BatchRules with(SchemaCheck check) {
-        return with(check, keys);
+        return with(maxDelayMs, check, keys);
     }
 
     BatchRules with(KeyScan.Rules keyRules) {
-        return with(schemas, keyRules);
+        return with(maxDelayMs, schemas, keyRules);
     }
 
-    private BatchRules with(SchemaCheck check, KeyScan.Rules keyRules) {
+    private BatchRules with(long delayMs, SchemaCheck check, KeyScan.Rules keyRules) {
         return new BatchRules(
                 maxBatchBytes,
                 logAppendTime,
@@ -47,6 +55,7 @@ public record BatchRules(
                 keysRequired,
                 codec,
                 maxRecordBytes,
+                delayMs,
                 check,
                 keyRules);
     }

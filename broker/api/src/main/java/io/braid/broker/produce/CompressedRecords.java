@@ -1,6 +1,7 @@
 package io.braid.broker.produce;
 
 import io.braid.broker.config.RecordPart;
+import io.braid.protocol.message.ShareExtensions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ final class CompressedRecords {
         scan.addKey(keyLength >= 0);
         int valueLength = readVarint();
         ByteBuffer value = readField(valueLength, end, schemas == null ? 0 : schemas.bytesNeeded(RecordPart.VALUE));
-        readHeaders(end, index, schemas);
+        readHeaders(scan, end, index, schemas);
         if (offset() != end) {
             throw new InvalidRecordException("the length of record " + index + " does not match its fields");
         }
@@ -78,13 +79,14 @@ final class CompressedRecords {
         }
     }
 
-    private void readHeaders(long end, int index, SchemaCheck schemas) throws IOException {
+    private void readHeaders(RecordScan scan, long end, int index, SchemaCheck schemas) throws IOException {
         int keptBytes = schemas == null ? 0 : PartCheck.MAX_HEADER_BYTES;
         int headers = readVarint();
         RecordScan.checkHeaders(headers);
         for (int i = 0; i < headers; i++) {
             int nameLength = readVarint();
-            ByteBuffer name = readField(nameLength, end, keptBytes);
+            ByteBuffer name = readField(nameLength, end, Math.max(keptBytes, ShareExtensions.DELIVER_AFTER.length()));
+            scan.addHeaderName(name, 0, nameLength);
             RecordScan.checkHeaderKey(nameLength >= 0);
             int valueLength = readVarint();
             ByteBuffer value = readField(valueLength, end, keptBytes);

@@ -75,6 +75,7 @@ public final class ConfiguredTopicRules implements TopicRules {
                         s.compact(),
                         codec(s.compressionType()),
                         s.maxDecompressedMessageBytes(),
+                        s.delete() && s.retentionMs() >= 0 ? s.retentionMs() : Long.MAX_VALUE,
                         null,
                         null),
                 s.acksAll(),

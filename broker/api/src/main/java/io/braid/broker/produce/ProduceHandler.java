@@ -79,7 +79,7 @@ public final class ProduceHandler implements ApiHandler {
     private final AtomicLong nextWarningNs;
 
     /**
-     * @param schemas empty to skip schema validation
+     * @param schemas empty to skip the validation of schemas and delays
      * @param checkers a bounded pool for validation that must decompress batches or parse payloads
      */
     public ProduceHandler(
@@ -107,7 +107,7 @@ public final class ProduceHandler implements ApiHandler {
         this.nextWarningNs = new AtomicLong(shards.runtime().nowNs());
     }
 
-    /** Returns a handler for dead letters, which their sender authorizes. Schemas do not apply, because a rejection would block their queue. */
+    /** Returns a handler for dead letters, which their sender authorizes. Schemas and delays are not validated, because a rejection would block their queue. */
     public ProduceHandler forDeadLetters() {
         return new ProduceHandler(
                 brokerId,

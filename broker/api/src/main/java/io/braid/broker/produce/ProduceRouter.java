@@ -120,7 +120,10 @@ record ProduceRouter(
 
     private TopicRules.Settings settingsOf(ClusterImage now, TopicImage topic, String name) {
         TopicRules.Settings shared = rules.of(now, topic);
-        if (shared.validated().isEmpty() || schemas.isEmpty()) {
+        if (schemas.isEmpty()) {
+            return shared.with(shared.batch().withAnyDelay());
+        }
+        if (shared.validated().isEmpty()) {
             return shared;
         }
         SchemaCheck check = new SchemaCheck(schemas.get(), now.schemas(), name, shared);

@@ -1,5 +1,7 @@
 package io.braid.broker.produce;
 
+import io.braid.broker.share.DelayHeader;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.log.entry.EntryBatch;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
@@ -34,6 +36,12 @@ final class RecordRules {
         }
         if (!isAllowed(records, rules, nowMs)) {
             return reject(batch, rules, nowMs);
+        }
+        if (records.hasDelays() && rules.maxDelayMs() != BatchRules.UNCHECKED) {
+            List<CheckedBatch.BadRecord> bad = findInvalidDelays(batch, rules, nowMs);
+            if (!bad.isEmpty()) {
+                return CheckedBatch.rejected(Errors.INVALID_RECORD, bad.get(0).message(), bad);
+            }
         }
         // Every replica reads a stream's change when it appends the batch, so that batch stays uncompressed.
         if (rules.codec() == null
@@ -97,6 +105,26 @@ final class RecordRules {
 
     private static boolean isTooNew(long timestamp, BatchRules rules, long nowMs) {
         return rules.timestampAfterMaxMs() != Long.MAX_VALUE && timestamp > nowMs + rules.timestampAfterMaxMs();
+    }
+
+    /** Lists the records that no queue could deliver at their time. */
+    private static List<CheckedBatch.BadRecord> findInvalidDelays(ByteBuffer batch, BatchRules rules, long nowMs) {
+        List<CheckedBatch.BadRecord> bad = new ArrayList<>();
+        try (RecordStream record =
+                new RecordStream(batch, batch.position(), Decompression.Source.REQUEST, BufferSupplier.NO_CACHING)) {
+            for (int i = 0; bad.size() < MAX_BAD_RECORDS && record.next(); i++) {
+                long timestampMs = rules.logAppendTime() ? nowMs : record.timestamp();
+                record.skipField();
+                DelayHeader header = DelayHeader.read(record, DelaySyntax.EXTENDED);
+                long dueMs = header == null ? 0 : header.dueMs(timestampMs);
+                if (dueMs == DelayHeader.MALFORMED || (timestampMs >= 0 && dueMs - timestampMs > rules.maxDelayMs())) {
+                    bad.add(new CheckedBatch.BadRecord(i, header.problem(timestampMs)));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bad;
     }
 
     /** Rejects the batch and lists the invalid records. */

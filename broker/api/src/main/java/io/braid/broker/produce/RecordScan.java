@@ -1,6 +1,7 @@
 package io.braid.broker.produce;
 
 import io.braid.broker.produce.codec.BatchDecompressor;
+import io.braid.broker.share.DelayHeader;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.DecompressionLimitException;
@@ -34,6 +35,7 @@ final class RecordScan {
     private long minTimestamp = Long.MAX_VALUE;
     private boolean allKeyed = true;
     private boolean offsetsInOrder = true;
+    private boolean hasDelays;
 
     private RecordScan(ByteBuffer batch, BatchRules rules) {
         baseTimestamp = BatchHeader.baseTimestamp(batch, batch.position());
@@ -113,6 +115,14 @@ final class RecordScan {
 
     boolean allKeyed() {
         return allKeyed;
+    }
+
+    boolean hasDelays() {
+        return hasDelays;
+    }
+
+    void addHeaderName(ByteBuffer in, int at, int length) {
+        hasDelays |= DelayHeader.isName(in, at, length);
     }
 
     private void readUncompressed(
@@ -253,15 +263,16 @@ final class RecordScan {
         allKeyed &= present;
     }
 
-    private static int skipHeaders(ByteBuffer in, int from, int end, int index, SchemaCheck schemas) {
+    private int skipHeaders(ByteBuffer in, int from, int end, int index, SchemaCheck schemas) {
         int at = endOfVarint(in, from);
         int headers = varint(in, from, at);
         checkHeaders(headers);
         for (int i = 0; i < headers; i++) {
             checkHeaderKey(isPresent(in.get(at)));
             int value = skip(in, at, end);
+            int nameAt = endOfVarint(in, at);
+            addHeaderName(in, nameAt, value - nameAt);
             if (schemas != null) {
-                int nameAt = endOfVarint(in, at);
                 int valueAt = endOfVarint(in, value);
                 schemas.onHeader(index, in, nameAt, value - nameAt, in, valueAt, varint(in, value, valueAt));
             }

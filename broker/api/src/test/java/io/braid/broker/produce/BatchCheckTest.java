@@ -10,8 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -77,7 +80,8 @@ class BatchCheckTest {
         assertThat(BatchCheck.checkQuickly(batch, RULES, NOW_MS).orElseThrow().error())
                 .isEqualTo(Errors.NONE);
 
-        BatchRules tinyRecords = new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3, null, null);
+        BatchRules tinyRecords =
+                new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, 3, Long.MAX_VALUE, null, null);
         assertThat(BatchCheck.checkQuickly(batch, tinyRecords, NOW_MS)).isEmpty();
         assertThat(BatchCheck.check(batch, tinyRecords, NOW_MS).message()).contains("max.decompressed.message.bytes=3");
         assertThat(BatchCheck.checkQuickly(batch, uncompressed(1 << 20), NOW_MS))
@@ -95,6 +99,29 @@ class BatchCheckTest {
 
     private static ByteBuffer direct(ByteBuffer heap) {
         return ByteBuffer.allocateDirect(heap.remaining()).put(heap).flip();
+    }
+
+    @ParameterizedTest
+    @EnumSource(CompressionType.class)
+    void rejectsInvalidDelaysExceptInDeadLetters(CompressionType codec) {
+        BatchRules hour =
+                new BatchRules(1 << 20, false, Long.MAX_VALUE, 0, false, null, 1 << 20, 3_600_000, null, null);
+        for (int size : List.of(1, 100_000)) {
+            SimpleRecord[] records = Stream.of("1h", "61m", "soon")
+                    .map(delay -> new SimpleRecord(NOW_MS, null, new byte[size], new Header[] {
+                        new RecordHeader("braid.deliver.after", delay.getBytes(StandardCharsets.UTF_8))
+                    }))
+                    .toArray(SimpleRecord[]::new);
+            ByteBuffer batch = MemoryRecords.withRecords(Compression.of(codec).build(), records)
+                    .buffer();
+
+            CheckedBatch checked = BatchCheck.check(batch, hour, NOW_MS);
+
+            assertThat(checked.message()).contains("braid.deliver.after='61m'", "retention.ms");
+            assertThat(checked.badRecords()).hasSize(2);
+            assertThat(BatchCheck.check(batch, hour.withAnyDelay(), NOW_MS).error())
+                    .isEqualTo(Errors.NONE);
+        }
     }
 
     @Test

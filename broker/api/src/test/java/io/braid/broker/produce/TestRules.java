@@ -22,6 +22,7 @@ final class TestRules {
                 keysRequired,
                 codec,
                 Integer.MAX_VALUE,
+                Long.MAX_VALUE,
                 null,
                 null);
     }

@@ -47,13 +47,17 @@ public final class GroupConfigs {
                                 + bounds.greatest() + ")"));
     }
 
-    /** Returns every key with its effective value and source. */
-    public List<ConfigEntry> describe(Map<String, String> overrides, DynamicConfigs dynamic) {
+    /** Returns every key with its effective value and source, given the group's {@link QueueDefaults}. */
+    public List<ConfigEntry> describe(
+            Map<String, String> overrides, Map<String, String> defaults, DynamicConfigs dynamic) {
         List<ConfigEntry> entries = new ArrayList<>();
         for (ConfigKey<?> key : GroupKeys.TABLE.keys()) {
             List<Synonym> synonyms = new ArrayList<>();
             BrokerConfigs.add(synonyms, key.name(), overrides.get(key.name()), ConfigSource.GROUP);
-            synonyms.addAll(BrokerConfigs.inherited(key, node, dynamic));
+            synonyms.addAll(
+                    defaults.containsKey(key.name())
+                            ? List.of(new Synonym(key.name(), defaults.get(key.name()), ConfigSource.DEFAULT))
+                            : BrokerConfigs.inherited(key, node, dynamic));
             entries.add(ConfigEntry.of(key, false, synonyms));
         }
         return entries;

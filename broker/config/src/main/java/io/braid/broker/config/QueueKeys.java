@@ -57,24 +57,24 @@ public final class QueueKeys {
                     "latest, earliest, or by_duration: followed by an ISO 8601 duration such as PT1H",
                     QueueKeys::startAgeMs),
             "latest",
-            "The position from which a new share group starts to consume.");
+            "The position from which a new share group starts to consume. The default is earliest for a group with Braid's own workers, and for the topics of a forced promotion.");
     public static final ConfigKey<String> ISOLATION_LEVEL = key(
             "share.isolation.level",
             oneOf("read_uncommitted", "read_committed"),
             "read_uncommitted",
-            "Controls whether records of open and aborted transactions are delivered.");
+            "Controls whether records of open and aborted transactions are delivered. The default is read_committed for a group with Braid's own workers.");
     public static final ConfigKey<QueueOrdering> ORDERING = key(
             "share.ordering",
             oneOf(QueueOrdering.class),
             "auto",
             "The records that are delivered one at a time, in offset order: records with the same key, or all records of a source partition. The value auto means partition for a view, and none for other topics.");
     public static final ConfigKey<Boolean> DELAY_ENABLE =
-            key("share.delay.enable", bool(), "false", "Whether a record's headers can delay its delivery.");
+            key("share.delay.enable", bool(), "true", "Whether a record's headers can delay its delivery.");
     public static final ConfigKey<Long> RETRY_BACKOFF_MS = key(
             "share.retry.backoff.ms",
             longInteger(0, MAX_BACKOFF_MS).in("ms"),
             "0",
-            "The wait before the second delivery of a record that was released or whose lock expired. The value 0 disables the backoff.");
+            "The wait before the second delivery of a record that was released or whose lock expired. The value 0 disables the backoff. The default is 1000 for a group with Braid's own workers.");
     public static final ConfigKey<Long> RETRY_BACKOFF_MAX_MS = key(
             "share.retry.backoff.max.ms",
             longInteger(0, MAX_BACKOFF_MS).in("ms"),
@@ -93,7 +93,7 @@ public final class QueueKeys {
     public static final ConfigKey<String> DEAD_LETTER_TOPIC = key(
             "errors.deadletterqueue.topic.name",
             text("a valid topic name that does not start with __, or empty", QueueKeys::isDeadLetterTopic),
-            "The topic for records that are rejected or out of attempts. Without a topic, they are discarded. Its name must start with the broker's errors.deadletterqueue.topic.name.prefix, and it must have errors.deadletterqueue.group.enable=true.");
+            "The topic for records that are rejected or out of attempts. Without a topic, rejected records are discarded, and the others are kept for a redrive. Its name must start with the broker's errors.deadletterqueue.topic.name.prefix, and it must have errors.deadletterqueue.group.enable=true.");
     public static final ConfigKey<Boolean> DEAD_LETTER_COPY_RECORD = key(
             "errors.deadletterqueue.copy.record.enable",
             bool(),

@@ -52,7 +52,7 @@ public record QueueSettings(
     /**
      * The destination of records that are rejected or out of attempts (KIP-1191).
      *
-     * @param topic the topic name, or "" to discard such records
+     * @param topic the topic name, or "" for none
      * @param copiesRecords whether a dead letter has the key, value and headers of its record
      */
     public record DeadLetters(String topic, boolean copiesRecords) {

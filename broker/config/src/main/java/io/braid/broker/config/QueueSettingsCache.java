@@ -1,6 +1,7 @@
 package io.braid.broker.config;
 
 import io.braid.image.ClusterImage;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -9,7 +10,9 @@ public final class QueueSettingsCache {
     private static final int MAX_ENTRIES = 1_000;
 
     private final ConfigValues node;
-    private final Map<Map<String, String>, QueueSettings> byOverrides = new ConcurrentHashMap<>();
+    private final Map<Inputs, QueueSettings> byOverrides = new ConcurrentHashMap<>();
+
+    private record Inputs(Map<String, String> overrides, boolean braidWorkers) {}
 
     /** @param node the broker's static values; none of the defaults of {@link QueueSettings} is dynamic */
     public QueueSettingsCache(ConfigValues node) {
@@ -19,13 +22,17 @@ public final class QueueSettingsCache {
     /** Returns a group's settings, whether or not the group exists. */
     public QueueSettings of(ClusterImage image, String group) {
         Map<String, String> overrides = image.config(ClusterImage.GROUP_RESOURCE, group);
-        QueueSettings known = byOverrides.get(overrides);
+        Map<String, String> defaults = QueueDefaults.of(image, group);
+        Inputs inputs = new Inputs(overrides, !defaults.isEmpty());
+        QueueSettings known = byOverrides.get(inputs);
         if (known == null) {
-            known = resolve(overrides);
+            Map<String, String> values = new HashMap<>(defaults);
+            values.putAll(overrides);
+            known = resolve(values);
             if (byOverrides.size() >= MAX_ENTRIES) {
                 byOverrides.clear();
             }
-            byOverrides.put(overrides, known);
+            byOverrides.put(inputs, known);
         }
         return known;
     }

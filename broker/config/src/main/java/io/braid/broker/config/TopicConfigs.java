@@ -208,6 +208,10 @@ public final class TopicConfigs {
                 cleanup.contains("compact"),
                 cleanup.contains("delete"),
                 effective(TopicKeys.RETENTION_MS, overrides, dynamic),
+                synonyms(TopicKeys.RETENTION_MS, overrides, List.of(), dynamic)
+                                .get(0)
+                                .source()
+                        != ConfigSource.DEFAULT,
                 Math.max(-1, effective(TopicKeys.RETENTION_BYTES, overrides, dynamic)),
                 effective(TopicKeys.MAX_MESSAGE_BYTES, overrides, dynamic),
                 effective(TopicKeys.MAX_DECOMPRESSED_MESSAGE_BYTES, overrides, dynamic),

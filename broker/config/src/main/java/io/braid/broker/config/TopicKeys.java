@@ -43,7 +43,7 @@ public final class TopicKeys {
     public static final ConfigKey<Long> RETENTION_MS = TopicDefaultKeys.LOG_RETENTION_MS.overriddenBy(
             "retention.ms",
             "The minimum age at which records are deleted. The value -1 means no time limit, which is the default for"
-                    + " streams and with `key.history`. See also segment.ms.");
+                    + " streams and with `key.history`. Unless a topic, rule or broker sets a limit, the unfinished records of share groups remain. See also segment.ms.");
     public static final ConfigKey<Long> RETENTION_BYTES = TopicDefaultKeys.LOG_RETENTION_BYTES.overriddenBy(
             "retention.bytes",
             "The partition size above which the oldest records are deleted. A negative value means no"

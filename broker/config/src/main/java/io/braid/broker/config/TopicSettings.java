@@ -10,6 +10,7 @@ import java.util.Optional;
  * @param compact whether cleanup.policy contains compact
  * @param delete whether cleanup.policy contains delete; if not, neither retention limit applies
  * @param retentionMs the time limit, or -1 for none
+ * @param retentionChosen whether a topic, rule or broker sets the time limit
  * @param retentionBytes the size limit per partition, or -1 for none
  * @param acksAll the conditions for a write with acks=all
  * @param acksLeader the conditions for a write with acks=0 or acks=1
@@ -29,6 +30,7 @@ public record TopicSettings(
         boolean compact,
         boolean delete,
         long retentionMs,
+        boolean retentionChosen,
         long retentionBytes,
         int maxMessageBytes,
         int maxDecompressedMessageBytes,

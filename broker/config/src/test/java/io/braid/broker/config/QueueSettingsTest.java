@@ -25,7 +25,7 @@ class QueueSettingsTest {
                 QueueSettings.LATEST,
                 false,
                 QueueOrdering.AUTO,
-                false,
+                true,
                 new QueueSettings.Backoff(0, 900_000, 2, 0.2),
                 QueueSettings.DeadLetters.NONE);
         assertThat(cache.of(ClusterImage.EMPTY, "g")).isEqualTo(defaults);

@@ -282,7 +282,7 @@ class TopicConfigsTest {
                 .contains("group.consumer.max.assignment.interval.ms");
         assertThat(groups.check("share.delivery.count.limit", "4")).isEmpty();
         DynamicConfigs dynamic = new DynamicConfigs(Map.of(), Map.of("group.consumer.assignment.interval.ms", "500"));
-        List<ConfigEntry> entries = groups.describe(Map.of("consumer.session.timeout.ms", "50000"), dynamic);
+        List<ConfigEntry> entries = groups.describe(Map.of("consumer.session.timeout.ms", "50000"), Map.of(), dynamic);
         assertThat(find(entries, "consumer.session.timeout.ms").source()).isEqualTo(ConfigSource.GROUP);
         assertThat(find(entries, "consumer.assignment.interval.ms").value()).isEqualTo("500");
     }

@@ -39,6 +39,7 @@ import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.share.QueueStatus;
+import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.share.TopicWaiter;
 import io.braid.broker.view.TopicNames;
@@ -46,6 +47,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.CopyKey;
 import io.braid.image.Location;
 import io.braid.image.TopicImage;
+import io.braid.log.retention.RetentionHolds;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,6 +64,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -71,6 +76,7 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
     private static final long RETRY_MS = 20;
 
     private static final long FOLLOW_METADATA_MS = 1000;
+    private static final long HOLDS_TIMEOUT_MS = 5000;
     private static final int MAX_SENDS_PER_SHARD = 2;
     private static final int MAX_STATUS_READS = 2;
 
@@ -350,6 +356,36 @@ public final class QueueService implements QueueDelivery, LedQueues, CarriedStat
                                 ? Optional.<T>empty()
                                 : Optional.of(operation.apply(core)))
                 .thenApply(result -> result.orElseThrow(QueueMoves.SWITCHING::exception));
+    }
+
+    /**
+     * Returns the records that the queues of some shards still need, by shard id. A shard whose queues are unavailable holds all
+     * its records. The future never fails.
+     */
+    public CompletableFuture<IntFunction<RetentionHolds>> holds(IntPredicate shards) {
+        ClusterImage image = node.image().get();
+        if (image.topic(QueueStateTopic.NAME).isEmpty()) {
+            return CompletableFuture.completedFuture(shardId -> RetentionHolds.NONE);
+        }
+        Map<String, List<TopicImage>> grown = new TreeMap<>();
+        QueueSubscriptions.groups(image)
+                .forEach(group -> grown.put(group, QueueSubscriptions.grownTopics(image, group)));
+        grown.values().removeIf(List::isEmpty);
+        RetentionHolds all = (topic, storedAs) -> 0;
+        Map<Integer, CompletableFuture<RetentionHolds>> byShard = new TreeMap<>();
+        ledShards().stream()
+                .filter(shards::test)
+                .forEach(shardId -> byShard.put(
+                        shardId,
+                        node.shards()
+                                .runtime()
+                                .completeOnTimeout(
+                                        call(shardId, core -> core.holds(grown)).exceptionally(thrown -> all),
+                                        all,
+                                        HOLDS_TIMEOUT_MS)));
+        return Futures.all(List.copyOf(byShard.values()))
+                .thenApply(done -> shardId ->
+                        byShard.containsKey(shardId) ? byShard.get(shardId).getNow(all) : all);
     }
 
     // ---- partition moves

@@ -2,13 +2,13 @@ package io.braid.broker.queue;
 
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Destination;
-import io.braid.broker.queue.core.DelaySyntax;
 import io.braid.broker.queue.core.QueueIo;
 import io.braid.broker.queue.core.Scan;
 import io.braid.broker.queue.core.ScanResult;
 import io.braid.broker.queue.read.DeadLetterRecords;
 import io.braid.broker.queue.read.LogScanner;
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.broker.share.QueueId;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;

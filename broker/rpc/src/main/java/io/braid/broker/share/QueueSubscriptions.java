@@ -1,5 +1,6 @@
 package io.braid.broker.share;
 
+import io.braid.broker.config.QueueKeys;
 import io.braid.controller.ConfigChange;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -32,6 +33,21 @@ public final class QueueSubscriptions {
         return value == null ? topic.partitionCount() : firstAdded(value, topic);
     }
 
+    /**
+     * Returns whether an image determines where a group starts in a topic. A worker's subscription is stored together with its
+     * group's defaults, so a broker that lacks it could mistake {@code earliest} for {@code latest}.
+     */
+    public static boolean determinesStart(ClusterImage image, String group, String topic) {
+        return image.metadataVersion() < MetadataVersion.GROUP_STARTS
+                || choseEarliest(image, group)
+                || image.config(RESOURCE, resourceOf(group, topic)).containsKey(topic);
+    }
+
+    static boolean choseEarliest(ClusterImage image, String group) {
+        return "earliest"
+                .equals(image.config(ClusterImage.GROUP_RESOURCE, group).get(QueueKeys.AUTO_OFFSET_RESET.name()));
+    }
+
     /** Brokers append their observations concurrently, so the lowest result applies. */
     private static int firstAdded(String value, TopicImage topic) {
         String prefix = topic.id() + ":";
@@ -59,6 +75,7 @@ public final class QueueSubscriptions {
                 groups.add(config.name().substring(config.name().indexOf(' ') + 1));
             }
         });
+        groups.remove(""); // see QueueDefaults
         return groups;
     }
 

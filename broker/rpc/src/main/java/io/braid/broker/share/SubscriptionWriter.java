@@ -1,6 +1,6 @@
 package io.braid.broker.share;
 
-import io.braid.broker.config.QueueKeys;
+import io.braid.broker.config.QueueDefaults;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -79,18 +79,29 @@ public final class SubscriptionWriter {
     /**
      * Stores the missing subscriptions without which a group could skip the first records of later partitions. The caller
      * must reject the worker if the result is an error.
+     *
+     * @param braidWorker whether the worker gives its group the {@link QueueDefaults}
      */
-    public CompletableFuture<ApiError> require(Principal user, String group, List<String> topics) {
+    public CompletableFuture<ApiError> require(Principal user, String group, List<String> topics, boolean braidWorker) {
         ClusterImage image = metadata.image();
-        String reset = image.config(ClusterImage.GROUP_RESOURCE, group).get(QueueKeys.AUTO_OFFSET_RESET.name());
-        return image.metadataVersion() < MetadataVersion.GROUP_STARTS || "earliest".equals(reset)
-                ? CompletableFuture.completedFuture(ApiError.NONE)
-                : storePages(user, group, topics.iterator(), image);
+        if (image.metadataVersion() < MetadataVersion.GROUP_STARTS) {
+            return CompletableFuture.completedFuture(ApiError.NONE);
+        }
+        Backlog first = new Backlog();
+        if (braidWorker) {
+            QueueDefaults.forBraidWorker(image, group)
+                    .ifPresent(change -> first.add(QueueDefaults.WORKERS_KEY, change));
+        }
+        String settings = first.changes.isEmpty()
+                ? "share.auto.offset.reset=earliest"
+                : "share.auto.offset.reset=earliest, share.isolation.level and share.retry.backoff.ms";
+        List<String> needed = QueueSubscriptions.choseEarliest(image, group) ? List.of() : topics;
+        return storePages(user, group, needed.iterator(), image, first)
+                .thenApply(error -> error.isSuccess() ? error : explain(error, settings));
     }
 
     private CompletableFuture<ApiError> storePages(
-            Principal user, String group, Iterator<String> topics, ClusterImage image) {
-        Backlog page = new Backlog();
+            Principal user, String group, Iterator<String> topics, ClusterImage image, Backlog page) {
         while (topics.hasNext() && page.bytes < MAX_BYTES_PER_USER) {
             String topic = topics.next();
             QueueSubscriptions.addition(image, group, topic).ifPresent(change -> page.add(topic, change));
@@ -100,15 +111,15 @@ public final class SubscriptionWriter {
         }
         return submit(user, page.toCommand())
                 .thenCompose(error -> error.isSuccess()
-                        ? storePages(user, group, topics, image)
-                        : CompletableFuture.completedFuture(explain(error)));
+                        ? storePages(user, group, topics, image, new Backlog())
+                        : CompletableFuture.completedFuture(error));
     }
 
-    private static ApiError explain(ApiError error) {
+    private static ApiError explain(ApiError error, String settings) {
         String problem = error.is(Errors.INVALID_CONFIG)
                 ? "The group has subscribed to too many topics. Use a view"
                 : "The group's subscription was not stored (" + error.messageWithFallback() + "). Retry";
-        return new ApiError(error.error(), problem + ", or set share.auto.offset.reset=earliest for the group.");
+        return new ApiError(error.error(), problem + ", or set " + settings + " for the group.");
     }
 
     private CompletableFuture<ApiError> submit(Principal user, Command command) {

@@ -3,6 +3,8 @@ package io.braid.broker.handler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.braid.broker.config.QueueDefaults;
+import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.SubscriptionWriter;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
@@ -93,26 +95,44 @@ class ControllerFailuresTest implements MetadataSource {
     }
 
     @Test
+    void braidWorkerStoresItsDefaultsTogetherWithTheSubscription() {
+        SubscriptionWriter writer = new SubscriptionWriter(this);
+        var stored = writer.require(Principal.ANONYMOUS, "workers", List.of("jobs"), true);
+        assertThat(QueueSubscriptions.determinesStart(image(), "workers", "jobs"))
+                .isFalse();
+
+        apply();
+
+        assertThat(stored).isCompletedWithValue(ApiError.NONE);
+        assertThat(QueueSubscriptions.determinesStart(image(), "workers", "jobs"))
+                .isTrue();
+        assertThat(QueueDefaults.of(image(), "workers")).containsEntry("share.auto.offset.reset", "earliest");
+        assertThat(QueueDefaults.of(image(), "others")).isEmpty();
+    }
+
+    @Test
     void workerWaitsForItsSubscriptionAndReceivesItsFailure() {
         SubscriptionWriter writer = new SubscriptionWriter(this);
-        var rejected = writer.require(Principal.ANONYMOUS, "workers", List.of("jobs"));
+        var rejected = writer.require(Principal.ANONYMOUS, "workers", List.of("jobs"), false);
         assertThat(rejected).isNotDone();
         fail(Errors.POLICY_VIOLATION);
         assertThat(rejected.join().message()).contains("share.auto.offset.reset=earliest");
 
         List<String> topics =
                 IntStream.range(0, 40_000).mapToObj(i -> "jobs" + i).toList();
-        var stored = writer.require(Principal.ANONYMOUS, "workers", topics);
+        var stored = writer.require(Principal.ANONYMOUS, "workers", topics, false);
         while (!stored.isDone()) {
             apply();
         }
         assertThat(stored).isCompletedWithValue(ApiError.NONE);
-        assertThat(writer.require(Principal.ANONYMOUS, "workers", topics)).isCompletedWithValue(ApiError.NONE);
+        assertThat(writer.require(Principal.ANONYMOUS, "workers", topics, false))
+                .isCompletedWithValue(ApiError.NONE);
 
         var excessive = writer.require(
                 Principal.ANONYMOUS,
                 "workers",
-                topics.stream().map(name -> name + "x".repeat(230)).toList());
+                topics.stream().map(name -> name + "x".repeat(230)).toList(),
+                false);
         while (!excessive.isDone()) {
             apply();
         }

@@ -23,6 +23,7 @@ import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.remote.RemoteScans;
+import io.braid.log.retention.RetentionHolds;
 import io.braid.log.retention.RetentionPolicy;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -41,6 +42,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -213,10 +215,10 @@ public final class Shards implements ShardAccess, AutoCloseable {
      *
      * @param selected tests the id of a shard
      */
-    public void retain(RetentionPolicy policy, IntPredicate selected) {
+    public void retain(RetentionPolicy policy, IntPredicate selected, IntFunction<RetentionHolds> holds) {
         open.submitToAll((host, nowMs) -> {
             if (selected.test(host.shardId())) {
-                host.deletions().retain(policy, nowMs);
+                host.deletions().retain(policy.with(holds.apply(host.shardId())), nowMs);
                 host.log().archive().policy(policy);
             }
         });

@@ -19,8 +19,8 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Thread)
 public class ProduceCheckBenchmark {
-    private static final BatchRules RULES =
-            new BatchRules(1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, Integer.MAX_VALUE, null, null);
+    private static final BatchRules RULES = new BatchRules(
+            1 << 20, false, Long.MAX_VALUE, 3_600_000, false, null, Integer.MAX_VALUE, Long.MAX_VALUE, null, null);
 
     private final TopicRules.Settings settings = new TopicRules.Settings(RULES, 1);
     private final Uuid topic = new Uuid(1, 2);

@@ -8,6 +8,7 @@ import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.protocol.message.ShareExtensions;
 import io.braid.simulation.SeededRandom;
+import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.kernel.SimProcess;
@@ -32,6 +33,10 @@ final class Jobs extends Actor {
 
     final List<TopicHistory> topics = new ArrayList<>();
     private final SeededRandom random;
+
+    /** Whether the brokers accept any delay, as earlier releases did. */
+    private final boolean storesInvalidDelays;
+
     private final Map<Integer, Long> dueTimes = new HashMap<>();
 
     /** The last record that is due only after the run, or null. All such records are in the first partition of the first topic. */
@@ -42,6 +47,10 @@ final class Jobs extends Actor {
     Jobs(Cluster cluster) {
         super(cluster);
         random = world.random("jobs");
+        storesInvalidDelays = random.oneIn(2);
+        if (storesInvalidDelays) {
+            Probes.skip("io.braid.broker.produce.RecordRules.findInvalidDelays", List.of());
+        }
     }
 
     void start() throws Exception {
@@ -91,17 +100,36 @@ final class Jobs extends Actor {
                 Thread.sleep(random.between(100, 2_000));
             }
             producer.flush();
+            if (!storesInvalidDelays) {
+                sendInvalidDelay(producer);
+            }
         }
     }
 
+    private void sendInvalidDelay(Producer<String, String> producer) {
+        producer.send(
+                new ProducerRecord<>(
+                        topics.get(0).name,
+                        OptionalInt.of(0),
+                        OptionalLong.empty(),
+                        "invalid",
+                        "invalid",
+                        List.of(header(ShareExtensions.DELIVER_AFTER, "soon", "30d"))),
+                (stored, failure) ->
+                        world.check(failure != null, "an invalid delay is rejected", () -> "stored " + stored));
+        producer.flush();
+    }
+
     private RecordHeader delay(Write write, long nowMs) {
-        if (random.oneIn(8)) {
+        if (storesInvalidDelays && random.oneIn(8)) {
             dueTimes.put(write.id, MALFORMED);
             return header(ShareExtensions.DELIVER_AT, "tomorrow", "2023-11-15T10:00:00");
         }
         long delayMs = 1000 * random.between(1, random.oneIn(5) ? 6 : 2);
         if (write.topic.equals(topics.get(0)) && random.oneIn(3)) {
-            delayMs = random.pick(List.of(DAY_MS, 30 * DAY_MS)); // The longer delay exceeds the retention.
+            delayMs = storesInvalidDelays && random.oneIn(2)
+                    ? 30 * DAY_MS
+                    : DAY_MS; // The longer delay exceeds the retention.
             distant = write;
         }
         long dueMs = nowMs + delayMs;

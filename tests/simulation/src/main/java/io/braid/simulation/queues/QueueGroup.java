@@ -34,6 +34,9 @@ final class QueueGroup {
 
     boolean wasRedriven;
 
+    /** Whether the first worker is Braid's, so that the group starts at the earliest record without a setting. */
+    boolean hasBraidDefaults;
+
     /** The number of records that redrives have reported. */
     long redriven;
 
@@ -92,7 +95,7 @@ final class QueueGroup {
     }
 
     long dueMs(Write write) {
-        return has("share.delay.enable", "true") ? jobs.dueMs(write) : 0;
+        return has("share.delay.enable", "false") ? 0 : jobs.dueMs(write);
     }
 
     /** Notes that a group which starts at the end of the log has subscribed and started. */
@@ -108,7 +111,10 @@ final class QueueGroup {
     void onRedrive() {
         wasRedriven = true;
         for (Attempts record : records.values()) {
-            record.redrives += record.letterSent ? 1 : 0;
+            boolean kept = !settings.containsKey(DEAD_LETTERS)
+                    && record.deliveryCount >= deliveryLimit
+                    && record.confirmedStep == Attempts.NEVER;
+            record.redrives += record.letterSent || kept ? 1 : 0;
             record.letterSent = false;
         }
     }
@@ -117,6 +123,7 @@ final class QueueGroup {
         return sources.contains(write.topic)
                 && write.isOwed()
                 && (settings.containsKey("share.auto.offset.reset")
+                        || hasBraidDefaults
                         || write.partition >= firstAddedPartition.getOrDefault(write.topic.name, Integer.MAX_VALUE)
                         || write.offset()
                                 >= firstDelivered.getOrDefault(

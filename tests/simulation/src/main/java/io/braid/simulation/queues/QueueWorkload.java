@@ -1,5 +1,6 @@
 package io.braid.simulation.queues;
 
+import io.braid.controller.MetadataVersion;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.agent.Probes;
 import io.braid.simulation.cluster.Action;
@@ -83,7 +84,9 @@ public final class QueueWorkload extends Actor implements Workload {
         if (!random.oneIn(4)) {
             QueueGroup plain = new QueueGroup("queue.defaults", jobs, jobs.topics, Optional.empty(), Map.of());
             groups.put(plain.name, plain);
-            workers.add(new QueueWorker(cluster, plain, random.oneIn(2)));
+            boolean braid = random.oneIn(2);
+            plain.hasBraidDefaults = braid && cluster.image().metadataVersion() >= MetadataVersion.GROUP_STARTS;
+            workers.add(new QueueWorker(cluster, plain, braid));
         }
         cluster.awaitMetadata(cluster.image().version()); // It has the groups' settings.
         workers.forEach(QueueWorker::start);
@@ -181,10 +184,27 @@ public final class QueueWorkload extends Actor implements Workload {
                     .limit(3)
                     .map(write -> group.name + " to finish " + write)
                     .toList());
+            if (!group.settings.containsKey(QueueGroup.DEAD_LETTERS)) {
+                world.awaitNone(() -> redriveUndecided(group));
+            }
             // Without memory, a queue forgets its oldest dead letters and reports that.
             world.await("the redriven records of " + group.name, () -> group.hasCompletedRedrives(forgottenLetters));
             world.awaitNone(() -> backlogOf(group));
         }
+    }
+
+    /** Without a dead-letter topic, only a worker's decision finishes a record. Redrives and lists the others. */
+    private List<String> redriveUndecided(QueueGroup group) throws InterruptedException {
+        List<String> left = cluster.ledger.writes().stream()
+                .filter(write -> group.isOwed(write) && group.of(write).accepts + group.of(write).rejects == 0)
+                .limit(3)
+                .map(write -> group.name + " to redrive " + write)
+                .toList();
+        if (!left.isEmpty()) {
+            operator.redrive(group, random);
+            Thread.sleep(1_000);
+        }
+        return left;
     }
 
     private List<String> backlogOf(QueueGroup group) throws InterruptedException {

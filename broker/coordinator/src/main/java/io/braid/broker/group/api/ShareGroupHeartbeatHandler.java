@@ -8,6 +8,8 @@ import io.braid.broker.group.share.ShareHeartbeat;
 import io.braid.broker.handler.RespondingHandler;
 import io.braid.broker.share.QueueStateTopic;
 import io.braid.broker.share.SubscriptionWriter;
+import io.braid.protocol.TaggedValues;
+import io.braid.protocol.message.ShareExtensions;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
@@ -45,7 +47,9 @@ public record ShareGroupHeartbeatHandler(GroupCoordinator groups, QueueStateTopi
     private CompletableFuture<ShareGroupHeartbeatResponseData> subscribe(
             Caller caller, ShareGroupHeartbeatRequestData request, ShareGroupHeartbeatResponseData response) {
         SubscriptionWriter writer = stateTopic.subscriptions();
-        return writer.require(caller.principal(), request.groupId(), request.subscribedTopicNames())
+        boolean braidWorker =
+                TaggedValues.find(request, ShareExtensions.BRAID_WORKER_TAG).isPresent();
+        return writer.require(caller.principal(), request.groupId(), request.subscribedTopicNames(), braidWorker)
                 .thenApply(error -> {
                     if (error.isFailure()) {
                         boolean retriable = error.error().exception() instanceof RetriableException;

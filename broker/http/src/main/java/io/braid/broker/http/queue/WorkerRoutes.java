@@ -58,7 +58,7 @@ public final class WorkerRoutes {
             Receive receive = new Receive(call, body, topic, schemas);
             return groups.ensure(call)
                     .thenCompose(exists ->
-                            subscriptions.require(call.caller().principal(), call.path("group"), List.of(name)))
+                            subscriptions.require(call.caller().principal(), call.path("group"), List.of(name), true))
                     .thenComposeAsync(
                             error -> {
                                 HttpError.check(error.error().code(), error.message());

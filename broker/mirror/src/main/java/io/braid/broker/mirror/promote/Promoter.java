@@ -4,11 +4,14 @@ import static io.braid.broker.mirror.promote.Stages.BACKOFF_MS;
 import static io.braid.broker.mirror.promote.Stages.NO_TIMEOUT;
 import static io.braid.broker.mirror.promote.Stages.RETRY_MS;
 
+import io.braid.broker.config.QueueDefaults;
 import io.braid.broker.link.CopyEnd;
 import io.braid.broker.mirror.promote.PromotionCalls.Partition;
 import io.braid.broker.mirror.promote.PromotionCalls.SourceEnd;
 import io.braid.broker.mirror.sync.SyncNote;
 import io.braid.controller.Command;
+import io.braid.controller.CommandResult;
+import io.braid.controller.ConfigChange;
 import io.braid.controller.MetadataVersion;
 import io.braid.controller.MirrorChange;
 import io.braid.image.ClusterImage;
@@ -27,6 +30,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -186,6 +190,7 @@ public final class Promoter {
                         selection::selectWithoutSource,
                         this::abortTransactions,
                         this::tryToFinishOffsets,
+                        this::keepCopiedJobs,
                         () -> setStates(MirrorState.PROMOTED),
                         this::announce,
                         () -> advance(Phase.DONE));
@@ -518,6 +523,29 @@ public final class Promoter {
             stages.show("copying the last group offsets");
             stages.await(calls.finishOffsets(promotion.scope()::contains), LAST_SYNC_MS, this::onOffsets, skip);
         }
+    }
+
+    /** Makes share groups without a position start at the first copied record. */
+    private void keepCopiedJobs() {
+        if (image.metadataVersion() < MetadataVersion.QUEUE_SUBSCRIPTIONS) {
+            nextStage();
+            return;
+        }
+        ConfigChange change = QueueDefaults.forFailover(promotion.scope());
+        call(
+                "setting the start of share groups",
+                calls.submit(new Command.AlterConfigs(List.of(change), false)),
+                result -> {
+                    if (result.error().exception() instanceof RetriableException) {
+                        stages.retry(result.error().message(), BACKOFF_MS);
+                        return;
+                    }
+                    if (!result.ok() || !result.items().stream().allMatch(CommandResult.Item::ok)) {
+                        report.add(
+                                "share groups skip the copied records unless you set share.auto.offset.reset=earliest, because the metadata is full");
+                    }
+                    nextStage();
+                });
     }
 
     private void onOffsets(List<SyncNote> notes) {

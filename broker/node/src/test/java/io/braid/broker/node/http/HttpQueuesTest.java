@@ -20,9 +20,13 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,7 +68,7 @@ class HttpQueuesTest {
 
     @Test
     void receiptsAcknowledgeReleaseAndExtendTheirRecords() throws Exception {
-        create("jobs", "");
+        create("jobs", ", 'share.retry.backoff.ms': 0");
         write("jobs", 3);
         JsonNode first = receive("jobs", 2);
         assertThat(first.findValuesAsText("value")).containsExactly("v0", "v1");
@@ -82,6 +86,39 @@ class HttpQueuesTest {
         assertThat(second.findValuesAsText("value")).containsExactly("v0", "v2");
         assertThat(second.findValuesAsText("deliveryCount")).containsExactly("2", "1");
         assertThat(http.get("/metrics").text()).containsPattern("braid_queue_records_total\\{event=\"renewed\",?} 2");
+    }
+
+    @Test
+    void byDefaultAWorkerReceivesEarlierCommittedJobsOnTimeAndWithABackoff() throws Exception {
+        ok("POST", "topics", "{'name': 'plain', 'partitions': 1}");
+        try (var producer = node.producer("transactional.id", "plain")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("plain", new byte[1])).get();
+            producer.abortTransaction();
+        }
+        ok("POST", "topics/plain/records", "{'value': 'later', 'headers': {'braid.deliver.after': '1h'}}");
+        write("plain", 1);
+        assertThat(settingsOf("plain")).containsEntry("share.auto.offset.reset", "latest");
+
+        JsonNode first = receive("plain", 10);
+        long releasedNs = System.nanoTime();
+        settle("plain", "release", first);
+
+        assertThat(first.findValuesAsText("value")).containsExactly("v0");
+        assertThat(receive("plain", 10).findValuesAsText("value")).containsExactly("v0");
+        assertThat(System.nanoTime() - releasedNs).isGreaterThan(990_000_000L);
+        assertThat(settingsOf("plain")).containsEntry("share.auto.offset.reset", "earliest");
+        ok("DELETE", "queues/plain", "");
+        eventually(() -> assertThat(settingsOf("plain")).containsEntry("share.auto.offset.reset", "latest"));
+    }
+
+    private Map<String, String> settingsOf(String group) throws Exception {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
+        try (var admin = node.admin()) {
+            return admin.describeConfigs(List.of(resource)).all().get().get(resource).entries().stream()
+                    .collect(Collectors.toMap(ConfigEntry::name, entry -> String.valueOf(entry.value())));
+        }
     }
 
     @Test

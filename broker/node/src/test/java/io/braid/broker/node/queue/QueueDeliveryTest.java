@@ -2,6 +2,7 @@ package io.braid.broker.node.queue;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -101,8 +103,6 @@ class QueueDeliveryTest {
                 view,
                 "share.ordering",
                 "none",
-                "share.delay.enable",
-                "true",
                 "errors.deadletterqueue.topic.name",
                 "dlq." + name,
                 "errors.deadletterqueue.copy.record.enable",
@@ -111,10 +111,24 @@ class QueueDeliveryTest {
         try (var producer = node.producer("compression.type", "lz4")) {
             send(producer, delayed(topic, 0, ShareExtensions.DELIVER_AFTER, "PT1H"));
             dueMs = System.currentTimeMillis() + 1800;
-            send(producer, delayed(topic, 1, ShareExtensions.DELIVER_AFTER, "P8D"));
+            producer.flush(); // an invalid record fails its entire batch
+            assertThatThrownBy(() -> producer.send(delayed(topic, 1, ShareExtensions.DELIVER_AFTER, "P8D"))
+                            .get())
+                    .hasMessageContainingAll("braid.deliver.after='P8D'", "retention.ms");
             send(producer, delayed(topic, 2, ShareExtensions.DELIVER_AT, "" + dueMs));
-            send(producer, delayed(topic, 3, ShareExtensions.DELIVER_AT, "noon"));
+            producer.flush();
+            assertThatThrownBy(() -> producer.send(delayed(topic, 3, ShareExtensions.DELIVER_AT, "noon"))
+                            .get())
+                    .hasMessageContaining("braid.deliver.at='noon'");
+            send(producer, delayed(topic, 5, ShareExtensions.DELIVER_AFTER, "P6D"));
             send(producer, record(topic, "k", 4));
+        }
+        try (var admin = node.admin()) {
+            var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            var twoDays = new AlterConfigOp(new ConfigEntry("retention.ms", "172800000"), AlterConfigOp.OpType.SET);
+            admin.incrementalAlterConfigs(Map.of(resource, List.of(twoDays)))
+                    .all()
+                    .get();
         }
 
         assertThat(work(name, 2, value -> {
@@ -126,12 +140,11 @@ class QueueDeliveryTest {
                 .containsExactlyInAnyOrder(2, 4);
 
         var letters =
-                read("dlq." + name, 3).stream().collect(Collectors.toMap(QueueDeliveryTest::value, letter -> letter));
-        assertThat(header(letters.get(1), "message")).contains("braid.deliver.after='P8D'", "retention.ms");
-        assertThat(header(letters.get(3), "message")).contains("braid.deliver.at='noon'");
+                read("dlq." + name, 2).stream().collect(Collectors.toMap(QueueDeliveryTest::value, letter -> letter));
+        assertThat(header(letters.get(5), "message")).contains("braid.deliver.after='P6D'", "retention.ms");
         assertThat(Stream.of("topic", "partition", "offset", "group", "delivery.count")
                         .map(key -> header(letters.get(2), key)))
-                .containsExactly(topic, "0", "2", name, "1");
+                .containsExactly(topic, "0", "1", name, "1");
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deletes and fails the jobs of queues on a live node. Each group reads the topic or view of the same name. */
@@ -71,6 +73,64 @@ class QueueLossTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "false, 65"})
+    void defaultRetentionDeletesOnlyFinishedJobsUntilTheGroupIsDeleted(boolean view, int partitions) throws Exception {
+        String name = "held-" + view + partitions;
+        String topic = source(name, view, "'retention.ms': -1");
+        try (Admin admin = node.admin()) {
+            if (partitions > 1) {
+                admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions)))
+                        .all()
+                        .get();
+            }
+            String job =
+                    "{'partition': 0, 'value': 'v', 'timestamp': " + (System.currentTimeMillis() - 200 * HOUR_MS) + "}";
+            write(topic, 10, job);
+            write(topic, 10, job);
+            reject(name, name, 3);
+
+            ok("PATCH", "topics/" + topic, "{'settings': {'retention.ms': null}}");
+
+            awaitLogStart(admin, topic, 3);
+            awaitStatus(name, "\"backlog\":17", "braid queues delete");
+            reject(name, name, 9);
+            awaitLogStart(admin, topic, 12);
+            ok("DELETE", "queues/" + name, "");
+            awaitLogStart(admin, topic, 20);
+        }
+    }
+
+    @Test
+    void defaultRetentionKeepsTheJobsOfAnAddedPartitionThatNoWorkerHasFetched() throws Exception {
+        source("extended", false, "'retention.ms': -1");
+        String job =
+                "{'partition': %d, 'value': 'v', 'timestamp': " + (System.currentTimeMillis() - 200 * HOUR_MS) + "}";
+        write("extended", 1, job.formatted(0));
+        reject("extended", "extended", 1);
+        try (Admin admin = node.admin()) {
+            admin.createPartitions(Map.of("extended", NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+            write("extended", 2, job.formatted(1));
+
+            ok("PATCH", "topics/extended", "{'settings': {'retention.ms': null}}");
+
+            awaitLogStart(admin, "extended", 1);
+        }
+        assertThat(receive("extended", "extended", 2)).hasSize(2);
+    }
+
+    private static void awaitLogStart(Admin admin, String topic, long offset) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        Waits.await("the log start of " + topic)
+                .untilAsserted(() -> assertThat(admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                                .partitionResult(partition)
+                                .get()
+                                .offset())
+                        .isEqualTo(offset));
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void jobsThatTheQueueNeverReadAreCounted(boolean view) throws Exception {
         String name = "unread-" + view;
@@ -109,7 +169,7 @@ class QueueLossTest {
 
     @Test
     void expiryBehindTheOldestJobOfAViewIsReported() throws Exception {
-        String kept = source("mixed", true, "");
+        String kept = source("mixed", true, "'retention.ms': " + 168 * HOUR_MS);
         String small = source("mixed.small", false, "'retention.ms': -1, 'retention.bytes': 1, 'segment.ms': 100");
         configure("mixed", "'share.ordering': 'none'");
         try (Admin admin = node.admin()) {

@@ -209,6 +209,11 @@ class QueuePartitionsTest {
 
     /** Fetches without a membership until all partitions have a start offset. */
     private void subscribe(String name, int partitions) throws Exception {
+        String latest = "{'settings': {'share.auto.offset.reset': 'latest'}}";
+        assertThat(http.send("PATCH", "/v1/queues/" + name + "/settings", latest)
+                        .status())
+                .isBetween(200, 204);
+        cluster.awaitLatestMetadata();
         Waits.await("the start").until(() -> {
             assertThat(http.post("/v1/queues/" + name + "/receive", "{\"topic\": \"" + name + "\", \"waitMs\": 100}")
                             .json()

@@ -1,6 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelaySyntax;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /**
  * The offsets of dead-lettered records, kept for a redrive, in the order in which they failed. Owned by the shard thread.
  *
- * <p>The history stops growing while the node's queues use more than 35% of their budget.
+ * <p>With a dead-letter topic, the history stops growing while the node's queues use more than 35% of their budget. Without
+ * one, it forgets nothing, and counts toward the memory at which the queue stops reading.
  */
 final class DeadLetterHistory extends Stored {
     /** The first offset, count, record size, lane and tenant of a range. */

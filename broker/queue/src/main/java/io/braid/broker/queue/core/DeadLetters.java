@@ -85,7 +85,11 @@ final class DeadLetters extends Stored {
     }
 
     String problem() {
-        return problem;
+        long kept = problem.isEmpty() && !queue.writesDeadLetters() ? history.records(false) : 0;
+        return kept == 0
+                ? problem
+                : "The queue keeps " + kept
+                        + " of its records for a redrive, because they are out of attempts or have an invalid delay. Fix the cause, and run braid queues redrive.";
     }
 
     long deadlineMs() {
@@ -262,7 +266,7 @@ final class DeadLetters extends Stored {
         backoffMs = 0;
         problem = "";
         queue.requireWrite();
-        if (history.shrinkTo(maxBytes)) {
+        if (queue.writesDeadLetters() && history.shrinkTo(maxBytes)) {
             queue.report(
                     "The queue has no memory to remember more dead letters, so a redrive omits the oldest ones. They remain in the dead-letter topic.");
         }

@@ -3,6 +3,7 @@ package io.braid.broker.queue.core;
 import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
+import io.braid.broker.share.DelaySyntax;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 

@@ -4,6 +4,7 @@ import io.braid.broker.config.QueueOrdering;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.DeadlineHeap;
 import io.braid.broker.queue.store.Row;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.controller.MetadataVersion;
 import java.util.Arrays;
 import java.util.List;
@@ -356,7 +357,7 @@ final class Intake {
 
     private void findStart() {
         boolean added = queue.isAdded();
-        long timestampMs = added ? QueueSettings.EARLIEST : queue.settings().startTimestampMs(queue.nowMs());
+        long timestampMs = added ? QueueSettings.EARLIEST : queue.startTimestampMs();
         await(queue.io().findOffset(timestampMs), offset -> {
             cursor = added ? 0 : offset; // the records that an added partition no longer has are lost
             expiryStamp = queue.isView() && !added && timestampMs != QueueSettings.LATEST ? UNSEEN : 0;

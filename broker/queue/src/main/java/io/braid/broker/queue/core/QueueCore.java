@@ -1,5 +1,6 @@
 package io.braid.broker.queue.core;
 
+import io.braid.broker.config.QueueDefaults;
 import io.braid.broker.config.QueueSettings;
 import io.braid.broker.coordinator.CoordinatorCore;
 import io.braid.broker.coordinator.CoordinatorMemory;
@@ -15,11 +16,13 @@ import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
+import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.share.TopicWaiter;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.log.retention.RetentionHolds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -112,6 +116,10 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
                 results.add(Acquisition.failed(moves.unavailable(waiter.queue()), ""));
                 continue;
             }
+            if (queues.find(id) == null && awaitsSubscription(id)) {
+                results.add(Acquisition.failed(QueueMoves.SWITCHING, "")); // the fetch waits, and tries again
+                continue;
+            }
             if (queues.find(id) == null && wideTopics.covers(id)) {
                 results.add(wideTopics.acquire(waiter, allowance));
                 continue;
@@ -130,6 +138,13 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
             }
         }
         return results;
+    }
+
+    private boolean awaitsSubscription(QueueId id) {
+        return wideTopics.find(id.group(), id.topicId()) == null
+                && image.topic(id.topicId())
+                        .filter(topic -> !QueueSubscriptions.determinesStart(image, id.group(), topic.name()))
+                        .isPresent();
     }
 
     public Errors acknowledge(QueueId id, String member, List<Acknowledgement> acknowledgements) {
@@ -237,6 +252,32 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
                 queue.onMetadataChanged();
             }
         }
+    }
+
+    /** Returns the records that are unfinished or kept for a redrive, given each group's {@link QueueSubscriptions#grownTopics}. Visits all queues. */
+    public RetentionHolds holds(Map<String, List<TopicImage>> grownTopics) {
+        QueueHolds holds = new QueueHolds(image);
+        grownTopics.forEach((group, topics) -> topics.stream()
+                .filter(topic -> topic.shardIds().contains(environment.shardId()))
+                .forEach(topic -> addUnread(holds, group, topic)));
+        wideTopics.all().forEach(topic -> topic.addTo(holds));
+        queues.all().stream()
+                .filter(ShareQueue::isStarted)
+                .forEach(queue -> holds.put(queue.id(), queue.firstNeededOffset()));
+        return holds;
+    }
+
+    private void addUnread(QueueHolds holds, String group, TopicImage topic) {
+        int first = QueueSubscriptions.firstAdded(image, group, topic);
+        if (!topic.isView()) {
+            holds.addUnread(group, topic, first);
+            return;
+        }
+        IntStream.range(first, topic.partitionCount())
+                .mapToObj(partition -> new QueueId(group, topic.id(), partition))
+                .filter(id -> topic.shardOf(id.partition()) == environment.shardId())
+                .filter(id -> queues.find(id) == null || !queues.find(id).isStarted())
+                .forEach(id -> holds.put(id, 0));
     }
 
     /** Returns the stored ids of the queues that need a {@link RetentionCheck}. */
@@ -459,6 +500,15 @@ public final class QueueCore implements CoordinatorCore<QueueRecord, QueueReques
 
     QueueSettings settings(String group) {
         return environment.settings().apply(image, group);
+    }
+
+    /** See {@link QueueSettings#startTimestampMs}. */
+    long startTimestampMs(QueueId id) {
+        return image.topic(id.topicId())
+                        .filter(topic -> QueueDefaults.startsAfterFailover(image, id.group(), topic))
+                        .isPresent()
+                ? QueueSettings.EARLIEST
+                : settings(id.group()).startTimestampMs(nowMs);
     }
 
     QueueEvents events() {

@@ -1,6 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.broker.share.QueueId;
 import java.util.List;
 import java.util.NavigableMap;

@@ -13,7 +13,7 @@ final class QueueMemory {
 
     static final String EXHAUSTED =
             "The queue has no memory for more unfinished records, and reads new ones only as others finish."
-                    + " Fix the failing records, give the broker a larger heap, or raise "
+                    + " Fix and redrive the failing records, give the broker a larger heap, or raise "
                     + CoordinatorKeys.STATE_MAX_HEAP_PERCENT.name() + ".";
 
     private static final int GRANT_BYTES = 16 << 10;
@@ -90,8 +90,8 @@ final class QueueMemory {
     /** Returns whether the cursor may pass more records. */
     boolean mayAdmit() {
         Unfinished unfinished = queue.unfinished();
-        return mayGrow()
-                || (unfinished.heapBytes() - unfinished.history.heapBytes() < QueueBudget.SLOT_BYTES && takeSlot());
+        long forgettable = queue.writesDeadLetters() ? unfinished.history.heapBytes() : 0;
+        return mayGrow() || (unfinished.heapBytes() - forgettable < QueueBudget.SLOT_BYTES && takeSlot());
     }
 
     private boolean takeSlot() {

@@ -1,6 +1,7 @@
 package io.braid.broker.queue.core;
 
 import io.braid.broker.config.QueueOrdering;
+import io.braid.broker.share.DelaySyntax;
 
 /**
  * A request to summarize a part of a queue's log. Immutable.

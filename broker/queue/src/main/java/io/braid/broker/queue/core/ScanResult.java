@@ -1,5 +1,6 @@
 package io.braid.broker.queue.core;
 
+import io.braid.broker.share.DelayHeader;
 import java.util.Arrays;
 
 /**
@@ -11,7 +12,7 @@ public final class ScanResult {
     public static final long NONE = 0;
 
     /** The due time of a malformed header. Any lower value is a negated due time that exceeds the topic's retention. */
-    public static final long MALFORMED = -1;
+    public static final long MALFORMED = DelayHeader.MALFORMED;
 
     private static final int OFFSET = 0;
     private static final int COUNT_AND_BYTES = 1;

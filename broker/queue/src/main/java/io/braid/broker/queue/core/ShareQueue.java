@@ -8,6 +8,7 @@ import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.broker.share.QueueDelivery.Availability;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -445,6 +447,10 @@ final class ShareQueue implements QueueTable.Entry {
                 .isPresent();
     }
 
+    long startTimestampMs() {
+        return core.startTimestampMs(id);
+    }
+
     void onForwardScan() {
         backlogWatched = false;
         core.wideTopics().onForwardScan(id);
@@ -510,6 +516,18 @@ final class ShareQueue implements QueueTable.Entry {
         return image().metadataVersion() >= MetadataVersion.QUEUE_TIME_FORMS
                 ? DelaySyntax.EXTENDED
                 : DelaySyntax.STRICT;
+    }
+
+    /** Returns the lowest offset that is unfinished, or that only a redrive can deliver. */
+    long firstNeededOffset() {
+        if (unfinished == null) {
+            return intake.cursor();
+        }
+        boolean keepsHistory = !writesDeadLetters() || unfinished.history.isRedriving();
+        return LongStream.concat(
+                        unfinished.firstOffsets(),
+                        keepsHistory ? unfinished.history.ranges().mapToLong(range -> range.first) : LongStream.empty())
+                .reduce(intake.cursor(), Math::min);
     }
 
     boolean isFinishedThrough(long offset) {

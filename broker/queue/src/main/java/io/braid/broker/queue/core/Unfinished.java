@@ -177,8 +177,8 @@ final class Unfinished {
     /** Gives up on a range. Its lane continues immediately, so that an unavailable dead-letter topic blocks no record. */
     void fail(RecordRange range, DeadLetterBatch.Cause cause) {
         queue.requireWrite();
-        // No worker has seen a record with an invalid delay, so it always stays available to a redrive.
-        if (!queue.writesDeadLetters() && cause != DeadLetterBatch.Cause.INVALID_DELAY) {
+        // Only a rejection is a worker's decision against a record, so all others stay available to a redrive.
+        if (!queue.writesDeadLetters() && cause == DeadLetterBatch.Cause.REJECTED) {
             finish(range);
             return;
         }

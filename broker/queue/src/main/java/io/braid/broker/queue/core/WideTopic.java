@@ -98,6 +98,14 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
         return Math.max(cursors.get(partition), started ? 0 : UNKNOWN);
     }
 
+    /** Adds the positions of the partitions without a queue. Until the start is translated, any record may follow it. */
+    void addTo(QueueHolds holds) {
+        holds.putAll(id.group(), id.topicId(), cursors);
+        if (started || startLsn != UNKNOWN) {
+            core.image().topic(id.topicId()).ifPresent(topic -> holds.addUnread(id.group(), topic, 0));
+        }
+    }
+
     /** Returns a message for the operator, or "". */
     String problem(int partition) {
         return deferred.contains(partition) ? QueueMemory.EXHAUSTED : "";
@@ -233,14 +241,9 @@ final class WideTopic implements QueueTable.Entry, TopicIo.Listener {
             store(List.of(Owner.of(principal).toRow()));
         }
         if (endWatch == null) {
-            QueueSettings settings = core.settings(id.group());
-            readCommitted = settings.readCommitted();
+            readCommitted = core.settings(id.group()).readCommitted();
             endWatch = core.topicIo()
-                    .watch(
-                            id.topicId(),
-                            started ? QueueSettings.EARLIEST : settings.startTimestampMs(core.nowMs()),
-                            startLsn,
-                            this);
+                    .watch(id.topicId(), started ? QueueSettings.EARLIEST : core.startTimestampMs(id), startLsn, this);
         }
         charge();
         return Acquisition.READING;

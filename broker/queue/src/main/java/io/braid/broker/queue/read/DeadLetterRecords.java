@@ -6,6 +6,7 @@ import io.braid.broker.queue.core.CircularLettersException;
 import io.braid.broker.queue.core.DeadLetterBatch;
 import io.braid.broker.queue.core.DeadLetterBatch.Content;
 import io.braid.broker.shard.ErasureIndex;
+import io.braid.broker.share.DelayHeader;
 import io.braid.image.Erasure;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.records.RecordStream;

@@ -1,10 +1,11 @@
 package io.braid.broker.queue.read;
 
 import io.braid.broker.config.QueueOrdering;
-import io.braid.broker.queue.core.DelaySyntax;
 import io.braid.broker.queue.core.Scan;
 import io.braid.broker.queue.core.ScanResult;
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelayHeader;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;

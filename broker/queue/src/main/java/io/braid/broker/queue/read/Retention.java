@@ -5,7 +5,8 @@ package io.braid.broker.queue.read;
  *
  * @param ms the time limit, or -1 for none
  * @param bytes the size limit per partition, or -1 for none
+ * @param waits whether the time limit spares the records that a queue still needs
  */
-public record Retention(long ms, long bytes, boolean compacts) {
-    public static final Retention UNLIMITED = new Retention(-1, -1, false);
+public record Retention(long ms, long bytes, boolean compacts, boolean waits) {
+    public static final Retention UNLIMITED = new Retention(-1, -1, false, false);
 }

@@ -30,7 +30,7 @@ public final class RetentionReader {
     private static final int MAX_READ_BYTES = 16 << 20;
 
     /** A batch, with the times at which it deserves a warning and at which it expires. */
-    private record Expiry(long offset, long warnAtMs, long atMs) {}
+    private record Expiry(long offset, long warnAtMs, long atMs, boolean waits) {}
 
     private final QueueLog log;
     private final RetentionCheck check;
@@ -96,6 +96,11 @@ public final class RetentionReader {
         Optional<Expiry> soon = Stream.concat(oldest.stream(), unread.stream())
                 .filter(batch -> batch.warnAtMs() <= nowMs)
                 .findFirst();
+        if (soon.isPresent() && soon.get().waits()) {
+            return "Unfinished records have kept their topic from expiring since "
+                    + Instant.ofEpochMilli(soon.get().atMs())
+                    + ". Add workers, delete an abandoned group with braid queues delete, or set retention.ms to let them expire.";
+        }
         if (soon.isPresent()) {
             return "Unfinished records reach retention.ms at "
                     + Instant.ofEpochMilli(soon.get().atMs())
@@ -104,7 +109,7 @@ public final class RetentionReader {
         if (check.latest().isPresent()) {
             RetentionCheck.Delay delay = check.latest().get();
             if (expiryOf(delay.offset())
-                    .filter(batch -> batch.atMs() < delay.dueMs())
+                    .filter(batch -> !batch.waits() && batch.atMs() < delay.dueMs())
                     .isPresent()) {
                 return "A record is due at " + Instant.ofEpochMilli(delay.dueMs())
                         + ", but can be deleted earlier. Raise retention.ms.";
@@ -148,10 +153,12 @@ public final class RetentionReader {
     }
 
     private Expiry expiry(SourceBatch batch, long offset) {
-        long limitMs = retentions.apply(batch.topicId()).ms();
+        Retention retention = retentions.apply(batch.topicId());
+        long limitMs = retention.ms();
+        long warnMs = retention.waits() ? limitMs : limitMs / 100 * WARNING_PERCENT;
         long timestampMs = BatchHeader.maxTimestamp(batch.bytes(), batch.at());
         return limitMs < 0 || timestampMs < 0 || limitMs > Long.MAX_VALUE - timestampMs
-                ? new Expiry(offset, Long.MAX_VALUE, Long.MAX_VALUE)
-                : new Expiry(offset, timestampMs + limitMs / 100 * WARNING_PERCENT, timestampMs + limitMs);
+                ? new Expiry(offset, Long.MAX_VALUE, Long.MAX_VALUE, false)
+                : new Expiry(offset, timestampMs + warnMs, timestampMs + limitMs, retention.waits());
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.braid.broker.queue.core.QueueSummary;
 import io.braid.broker.queue.core.RetentionCheck;
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelayHeader;
 import io.braid.broker.share.QueueStatus;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;

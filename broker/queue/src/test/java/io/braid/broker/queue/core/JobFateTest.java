@@ -11,6 +11,7 @@ import io.braid.broker.queue.store.Row;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.MetadataRecord;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,58 @@ class JobFateTest {
         }
 
         assertThat(queue.deadLetters).containsExactly(7L);
+    }
+
+    @Test
+    void withoutADeadLetterTopicExhaustedJobsWaitForARedriveAndHoldRetention() {
+        queue.attempts = 2;
+        queue.produce(5);
+        worker.acknowledge(ACCEPT, worker.fetch(1));
+        worker.acknowledge(REJECT, worker.fetch(1));
+        for (List<Long> some = worker.fetch(500); !some.isEmpty(); some = worker.fetch(500)) {
+            worker.acknowledge(RELEASE, some);
+        }
+        queue.failOver();
+        assertThat(queue.status().problem()).contains("keeps 3 of", "braid queues redrive");
+        assertThat(firstHeld()).isEqualTo(2);
+
+        assertThat(queue.redrive()).isEqualTo(3);
+
+        assertThat(worker.drain()).containsExactly(2L, 3L, 4L);
+        assertThat(queue.status().problem()).isEmpty();
+        assertThat(firstHeld()).isEqualTo(5);
+    }
+
+    private long firstHeld() {
+        return queue.call(core -> core.holds(Map.of())).offset(queue.id.topicId(), 0);
+    }
+
+    @Test
+    void aQueueWithoutMemoryForMoreExhaustedJobsStopsInsteadOfForgettingThem() {
+        QueueFixture small = new QueueFixture(false, 1 << 20);
+        QueueFixture.Worker failing = small.new Worker("a");
+        small.attempts = 2;
+        small.produce(10_000);
+        for (List<Long> some = failing.fetch(500); !some.isEmpty(); some = failing.fetch(500)) {
+            failing.acknowledge(RELEASE, some);
+        }
+        assertThat(small.status().problem()).contains(QueueMemory.EXHAUSTED);
+
+        small.redrive();
+
+        assertThat(failing.drain()).hasSize(10_000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aLeaderStartsNoQueueBeforeItKnowsTheSubscription() {
+        raiseLevel();
+        queue.produce(2);
+        assertThat(worker.drain()).isEmpty();
+        assertThat(queue.stateLog).isEmpty();
+
+        queue.subscribe();
+
+        assertThat(worker.drain()).containsExactly(0L, 1L);
     }
 
     @Test
@@ -204,6 +257,11 @@ class JobFateTest {
     }
 
     private void upgrade() {
+        raiseLevel();
+        queue.subscribe();
+    }
+
+    private void raiseLevel() {
         queue.image = queue.image.apply(2, List.of(new MetadataRecord.MetadataVersionRaised(MetadataVersion.LATEST)));
     }
 

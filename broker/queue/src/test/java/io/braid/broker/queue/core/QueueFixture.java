@@ -15,10 +15,12 @@ import io.braid.broker.queue.store.QueueRecord;
 import io.braid.broker.queue.store.QueueRecordFormat;
 import io.braid.broker.share.Acknowledgement;
 import io.braid.broker.share.AcquiredRange;
+import io.braid.broker.share.DelaySyntax;
 import io.braid.broker.share.QueueDelivery;
 import io.braid.broker.share.QueueEvents;
 import io.braid.broker.share.QueueId;
 import io.braid.broker.share.QueueStatus;
+import io.braid.broker.share.QueueSubscriptions;
 import io.braid.broker.share.QueueWaiter;
 import io.braid.broker.share.TopicWaiter;
 import io.braid.image.ClusterImage;
@@ -189,6 +191,19 @@ final class QueueFixture implements QueueIo {
             armed = false;
             onNewRecords.run();
         }
+    }
+
+    void subscribe() {
+        image = subscribed(image, id.group(), image.topic(id.topicId()).orElseThrow());
+    }
+
+    static ClusterImage subscribed(ClusterImage image, String group, TopicImage topic) {
+        var change = QueueSubscriptions.addition(image, group, topic.name()).orElseThrow();
+        Configs configs =
+                Configs.of(Map.of(topic.name(), change.operations().get(0).value()));
+        return image.apply(
+                image.version() + 1,
+                List.of(new MetadataRecord.ConfigsChanged(change.resourceType(), change.resourceName(), configs)));
     }
 
     QueueIo open(Runnable listener) {

@@ -279,6 +279,7 @@ class WideTopicTest {
 
     private void fetchWithoutASurvey() {
         image = imageAt(MetadataVersion.GROUP_STARTS);
+        image = QueueFixture.subscribed(image, "shop", image.topic(TOPIC).orElseThrow());
         surveysWait = true;
         Waiter waiter = new Waiter(new QueueId("shop", TOPIC, 0), new Session("shop", 1));
         call(c -> c.acquire(new QueueDelivery.Demand("m", "User:shop", 100, 1 << 20, true), List.of(waiter)));

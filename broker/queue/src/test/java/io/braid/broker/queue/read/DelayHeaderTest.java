@@ -2,8 +2,9 @@ package io.braid.broker.queue.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.broker.queue.core.DelaySyntax;
 import io.braid.broker.queue.core.ScanResult;
+import io.braid.broker.share.DelayHeader;
+import io.braid.broker.share.DelaySyntax;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

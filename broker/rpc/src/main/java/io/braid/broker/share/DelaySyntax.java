@@ -1,6 +1,6 @@
-package io.braid.broker.queue.core;
+package io.braid.broker.share;
 
-/** The forms of delay headers that a scan accepts. A {@link DelayedSpan} stores its syntax, so a new form needs a new constant. */
+/** The forms of delay headers that a scan accepts. Queues store the syntax of their delayed records, so a new form needs a new constant. */
 public enum DelaySyntax {
     /** Ignores the headers. */
     NONE,

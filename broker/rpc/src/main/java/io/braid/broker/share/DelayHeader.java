@@ -1,14 +1,13 @@
-package io.braid.broker.queue.read;
+package io.braid.broker.share;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.config.Quantities;
 import io.braid.broker.config.Times;
-import io.braid.broker.queue.core.DelaySyntax;
-import io.braid.broker.queue.core.ScanResult;
 import io.braid.protocol.message.ShareExtensions;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,11 +22,14 @@ import java.util.regex.Pattern;
  *
  * @param value the start of the value; empty for null
  */
-record DelayHeader(String name, String value, DelaySyntax syntax) {
+public record DelayHeader(String name, String value, DelaySyntax syntax) {
+    /** The due time of a header that cannot be parsed. */
+    public static final long MALFORMED = -1;
+
     private static final int MAX_VALUE_BYTES = 64;
     private static final byte[] AT = ShareExtensions.DELIVER_AT.getBytes(UTF_8);
     private static final byte[] AFTER = ShareExtensions.DELIVER_AFTER.getBytes(UTF_8);
-    /** Keeps the negated due times apart from {@link ScanResult#MALFORMED}. */
+    /** Keeps the negated due times apart from {@link #MALFORMED}. */
     private static final long MIN_DUE_MS = 2;
     /** The end of the year 9999. A larger number has the wrong unit. */
     private static final long MAX_DUE_MS = 253_402_300_799_999L;
@@ -40,7 +42,7 @@ record DelayHeader(String name, String value, DelaySyntax syntax) {
             Pattern.compile("\\d+(\\.0+)?|\\d{4,}\\.\\d+|\\d(\\.\\d+)?[eE]\\+?\\d{1,2}");
 
     /** Reads the rest of a record from its value on. Returns null if it has no delay header. */
-    static DelayHeader read(RecordStream record, DelaySyntax syntax) throws IOException {
+    public static DelayHeader read(RecordStream record, DelaySyntax syntax) throws IOException {
         record.skipField();
         DelayHeader found = null;
         for (int left = record.readVarint(); left > 0; left--) {
@@ -58,8 +60,18 @@ record DelayHeader(String name, String value, DelaySyntax syntax) {
         return found;
     }
 
+    /** Returns whether a buffer has the name of a delay header at a position. */
+    public static boolean isName(ByteBuffer in, int at, int length) {
+        byte[] name = length == AT.length ? AT : AFTER;
+        boolean same = length == name.length;
+        for (int i = 0; same && i < length; i++) {
+            same = in.get(at + i) == name[i];
+        }
+        return same;
+    }
+
     /** Returns the start of a record's next field, and skips the rest. */
-    static byte[] readStart(RecordStream record, int maxBytes) throws IOException {
+    public static byte[] readStart(RecordStream record, int maxBytes) throws IOException {
         int length = Math.max(0, record.readVarint());
         byte[] start = new byte[Math.min(length, maxBytes)];
         record.read(start, start.length);
@@ -67,12 +79,12 @@ record DelayHeader(String name, String value, DelaySyntax syntax) {
         return start;
     }
 
-    /** Returns the due time in epoch milliseconds, or {@link ScanResult#MALFORMED}. */
-    long dueMs(long timestampMs) {
+    /** Returns the due time in epoch milliseconds, or {@link #MALFORMED}. */
+    public long dueMs(long timestampMs) {
         try {
             return parse(timestampMs);
         } catch (IllegalArgumentException e) {
-            return ScanResult.MALFORMED;
+            return MALFORMED;
         }
     }
 
@@ -127,11 +139,11 @@ record DelayHeader(String name, String value, DelaySyntax syntax) {
     }
 
     /** Explains why the header was not applied. */
-    String problem(long timestampMs) {
+    public String problem(long timestampMs) {
         String cause;
         try {
             cause = "is due at " + Instant.ofEpochMilli(parse(timestampMs))
-                    + ", which exceeds the topic's retention.ms. Raise retention.ms and redrive the record, or shorten the delay.";
+                    + ", which exceeds the topic's retention.ms. Raise retention.ms, or shorten the delay.";
         } catch (IllegalArgumentException e) {
             cause = "is not a " + (isRelative() ? "delay" : "time") + ": it " + e.getMessage() + ".";
         }
