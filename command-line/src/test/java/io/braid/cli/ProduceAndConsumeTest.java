@@ -58,7 +58,7 @@ class ProduceAndConsumeTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = TestNode.start(data, "group.initial.rebalance.delay.ms", "0");
+        node = TestNode.start(data, "group.initial.rebalance.delay.ms", "0", "stream.listener", "127.0.0.1:0");
     }
 
     @AfterAll
@@ -520,7 +520,7 @@ class ProduceAndConsumeTest {
                     .isEqualTo(expected);
         }
         assertThat(http.get("/v1/topics/agreed/keys/bob").json().has("partial")).isTrue();
-        var stream = http.get("/v1/stream/agreed?offset=-1");
+        var stream = new TestHttpClient(node.streamAddress()).get("/v1/stream/agreed?offset=-1");
         assertThat(List.of(stream.text(), stream.header("stream-partial"))).containsExactly("12", "true");
         try (var consumer = Consumer.builder(node.bootstrap(), Deserializer.string(), Deserializer.string())
                 .build()) {
