@@ -1,5 +1,6 @@
 package io.braid.log;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.damage.SegmentCheck;
@@ -48,6 +49,9 @@ public final class LogScrub {
     private final Deque<Segment> pending = new ArrayDeque<>();
     private final Set<Segment> verified = new HashSet<>();
 
+    private final AtomicInteger requested = new AtomicInteger(-1);
+    private int started = -1;
+    private volatile int completed = -1;
     private volatile SegmentSet segments;
     private volatile boolean closed;
     private volatile long pendingBytes;
@@ -87,6 +91,21 @@ public final class LogScrub {
         closed = true;
     }
 
+    /** Requests a pass for a version of the shard, and returns whether that is new. Any thread. */
+    public boolean request(int version) {
+        return requested.getAndAccumulate(version, Math::max) < version;
+    }
+
+    /** Returns whether a requested pass has yet to end. Any thread. */
+    public boolean isRequested() {
+        return requested.get() > completed;
+    }
+
+    /** Returns whether a pass has started after the request for a version, and no segment is corrupt. Any thread. */
+    public boolean isVerified(int version) {
+        return completed >= version && damage.areIntact(segments.withCompacted());
+    }
+
     /** Returns the size of the segments that the running pass has yet to verify. Any thread. */
     public long pendingBytes() {
         return pendingBytes;
@@ -107,10 +126,14 @@ public final class LogScrub {
                 throw new SegmentDeletedException("the log of shard " + context.shard() + " was closed");
             }
         });
-        pending.removeIf(Segment::isDropped);
+        pending.removeIf(Segment::isDropped); // A merge has verified the batches that it kept.
         verified.removeIf(Segment::isDropped);
-        boolean startsPass = pending.isEmpty() && nowMs() - startedMs >= Math.min(pauseMs, intervalMs);
+        int version = requested.get();
+        boolean startsPass =
+                version > started || (pending.isEmpty() && nowMs() - startedMs >= Math.min(pauseMs, intervalMs));
         if (startsPass) {
+            started = version;
+            pending.clear();
             startPass(set);
             checkpoints.verify(disk);
             keyIndex.verify(disk);
@@ -131,6 +154,9 @@ public final class LogScrub {
             } else {
                 verifyFlushed(segment, disk);
             }
+        }
+        if (pending.isEmpty()) {
+            completed = started;
         }
         pendingBytes = pending.stream().mapToLong(Segment::endPosition).sum();
         return due;
@@ -161,9 +187,10 @@ public final class LogScrub {
     /** Verifies the flushed part of an unsealed segment. A concurrent truncation or seal only causes a needless check. */
     private void verifyFlushed(Segment segment, SegmentStore disk) throws IOException {
         long flushed = flushedPosition.getAsLong();
-        if (LogPosition.segment(flushed) == segment.ordinal()
+        long end = LogPosition.segment(flushed) > segment.ordinal() ? segment.endPosition() : LogPosition.position(flushed);
+        if (LogPosition.segment(flushed) >= segment.ordinal()
                 && !new SegmentCheck(disk, segment.file().path(), logTag.getAsInt())
-                        .isIntact(segment.firstLsn(), LogPosition.position(flushed))) {
+                        .isIntact(segment.firstLsn(), end)) {
             segment.file().suspect();
         }
     }

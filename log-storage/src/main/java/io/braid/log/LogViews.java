@@ -1,5 +1,8 @@
 package io.braid.log;
 
+import java.util.Optional;
+import io.braid.log.segment.SegmentList;
+import io.braid.log.read.LostSegments;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.merge.CompactionView;
@@ -59,9 +62,17 @@ final class LogViews {
                     applier.nextLsn(),
                     tail.logTag(),
                     applier.tables().countedFrom(),
-                    recent);
+                    recent,
+                    lostSegments());
         }
         return entries;
+    }
+
+    private Optional<LostSegments> lostSegments() {
+        SegmentList segments = tail.segments().list();
+        return segments.losses().isEmpty() || applier.tables().hasFailed()
+                ? Optional.empty()
+                : Optional.of(new LostSegments(segments, index(), tables()));
     }
 
     /** Returns a snapshot of the batch locations of all partitions. */

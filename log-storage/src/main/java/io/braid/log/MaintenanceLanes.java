@@ -175,6 +175,10 @@ final class MaintenanceLanes {
             onDeleted(removed);
             directory.pollSpace();
         }
+        if (damage.takeChange()) {
+            log.segments().lost(manifest.current().lost()); // Recomputes the losses for readers in log order.
+            log.views().invalidate();
+        }
         if (checkpoints.takeResults() || searchAgain) {
             searchAgain = false;
             reclaim.onUnblocked();

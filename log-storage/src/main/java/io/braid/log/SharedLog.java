@@ -754,7 +754,10 @@ public final class SharedLog implements AutoCloseable {
                 .flatMap(gap -> segments.all().stream()
                         .filter(one -> one.firstLsn() <= gap.toLsn() && one.endLsn() >= gap.fromLsn()))
                 .toList();
-        holders.forEach(segment -> segment.file().suspect());
+        for (Segment segment : holders) {
+            segment.hasHoles(true);
+            segment.file().suspect();
+        }
         long lsn = lostEntries.map(LostEntries::fromLsn).orElse(0L);
         long toLsn = lostEntries.map(LostEntries::toLsn).orElse(0L);
         List<Segment> covering = new ArrayList<>();

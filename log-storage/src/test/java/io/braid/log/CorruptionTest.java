@@ -1,5 +1,7 @@
 package io.braid.log;
 
+import io.braid.log.read.LogOrderReader;
+import io.braid.log.read.EntryView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -203,9 +205,64 @@ class CorruptionTest {
                 assertThat(log.log.lostEntries().map(gap -> List.of(gap.fromLsn(), gap.toLsn())))
                         .hasValue(List.of((long) missing, missing + 1L));
                 assertThat(offsets(log, 0)).hasSize(3).doesNotContain((long) missing);
+                assertThatThrownBy(() -> scan(log, true))
+                        .isInstanceOf(CorruptBatchException.class)
+                        .hasMessageContaining("-0 offsets " + missing + ".." + missing);
+                assertThat(scan(log, false)).isEmpty();
                 reopenWithoutInspection(log);
             }
+
+            EntryBatch deletion = new EntryBatch();
+            deletion.addLogStart(LogFixture.TOPIC, 1, 0, 0, missing + 1);
+            log.append(deletion);
+            assertThat(scan(log, true)).endsWith(3L);
         }
+    }
+
+    @Test
+    void missingFileIsNamedUntilItsRecordsAreDeleted() throws IOException {
+        try (LogFixture log = new LogFixture(temp.resolve("log"), LogFixture.SMALL)) {
+            for (int i = 0; i < 4; i++) {
+                log.append(0, 1, 100);
+                log.reopen();
+            }
+            Files.delete(new LogFiles(log.path.resolve("shards/0"))
+                    .sealedSegments()
+                    .get(1)
+                    .path());
+            reopenWithoutInspection(log);
+            log.maintain();
+            assertThat(log.log.damage().describe(key -> "orders")).contains("orders offsets 1..1");
+
+            EntryBatch deletion = new EntryBatch();
+            deletion.addLogStart(LogFixture.TOPIC, 1, 0, 0, 2);
+            log.append(deletion);
+            for (int i = 0; i < 3; i++) {
+                log.nowMs += 60_000;
+                log.maintain();
+            }
+
+            assertThat(log.log.damage().describe()).isEmpty();
+        }
+    }
+
+    /** Reads span by span like a view, and returns the offsets of the batches. */
+    private static List<Long> scan(LogFixture log, boolean selected) throws IOException {
+        List<Long> offsets = new ArrayList<>();
+        EntryView view = log.log.entries();
+        LogOrderReader reader = new LogOrderReader();
+        long at = 0;
+        for (var span = view.spanFrom(at); span.isPresent(); span = view.spanFrom(at)) {
+            long from = Math.max(at, span.get().fromOffset());
+            at = view.read(
+                    reader,
+                    from,
+                    span.get().endOffset(),
+                    1 << 20,
+                    (msb, lsb) -> selected,
+                    batch -> offsets.add(BatchHeader.baseOffset(batch.bytes(), batch.at())));
+        }
+        return offsets;
     }
 
     @Test

@@ -133,7 +133,7 @@ record BrokerComponents(
         list.add(new LiveSettings(node, cleaner, listeners.connections()));
 
         // Watches and background work, which end while the listeners can still send their responses.
-        RecoveryRole recovery = new RecoveryRole(node);
+        RecoveryRole recovery = new RecoveryRole(node, scrubber);
         list.add(new AdminRole(node, coordinators, data.quotas(), moves, recovery));
         addBackups(node, resources, coordinators.groups(), list);
         Mirroring mirroring =

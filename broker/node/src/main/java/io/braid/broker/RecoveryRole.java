@@ -1,5 +1,6 @@
 package io.braid.broker;
 
+import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.metrics.Metric;
@@ -16,20 +17,23 @@ import java.util.stream.Stream;
 
 /** Wires the recovery of shards without an ISR and the repair of damaged logs, and reports what needs an operator. Thread-safe after construction. */
 final class RecoveryRole implements Component {
+    private static final long INTERVAL_MS = 1000;
+
     private final BrokerContext node;
     private final ShardReplication shards;
     private final ShardRecovery recovery;
     private final ReplicaRepair repair;
 
-    RecoveryRole(BrokerContext node) {
+    RecoveryRole(BrokerContext node, Scrubber scrubber) {
         this.node = node;
         shards = node.shards().replication();
         recovery = new ShardRecovery(
-                node.id(), node.metadata(), shards, node.peers(), node.pools().readers());
+                node.id(), node.metadata(), shards, scrubber, node.peers(), node.pools().readers());
         repair = new ReplicaRepair(
                 node.id(),
                 node.metadata(),
                 node.shards(),
+                scrubber,
                 node.peers(),
                 node.pools().readers());
         LongAdder unverified = node.metrics().unverifiedLogs();
@@ -46,8 +50,10 @@ final class RecoveryRole implements Component {
 
     @Override
     public void schedule(Scheduler scheduler) {
-        recovery.schedule(scheduler);
-        repair.schedule(scheduler);
+        scheduler.every(INTERVAL_MS, () -> {
+            recovery.poll();
+            repair.poll();
+        });
     }
 
     List<HealthIssue> issues() {

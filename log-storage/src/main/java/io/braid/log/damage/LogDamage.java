@@ -54,6 +54,8 @@ public final class LogDamage {
 
     private Optional<String> loss = Optional.empty();
     private List<Segment> lossHolders = List.of();
+    private volatile Segment checked;
+    private volatile boolean changed;
     private volatile boolean beyondRepair;
     private Segment lastSuspect;
     private long lastSuspectMs;
@@ -108,11 +110,9 @@ public final class LogDamage {
                 .toList();
     }
 
-    /** Returns whether no segment is damaged or awaits a check. Waits for a running check. */
-    boolean areIntact(List<Segment> segments) {
-        synchronized (checking) {
-            return segments.stream().noneMatch(segment -> segment.file().isSuspect() || isDamaged(segment));
-        }
+    /** Returns whether no segment is damaged or awaits the result of a check. */
+    public boolean areIntact(List<Segment> segments) {
+        return segments.stream().noneMatch(one -> one.file().isSuspect() || checked == one || isDamaged(one));
     }
 
     /** Names the first corrupt files and offsets in one line, which is empty if the log is not damaged. */
@@ -171,6 +171,7 @@ public final class LogDamage {
     /** Reads a sealed segment from the page cache and from the disk, either of which may be corrupt, and replaces its findings. Blocks. */
     public void check(Segment segment) throws IOException {
         synchronized (checking) {
+            checked = segment;
             segment.file().clearSuspicion();
             Path path = segment.file().path();
             SegmentStore disk = new UncachedStore(context.directory().driver(), CompactionBudget.UNLIMITED);
@@ -178,15 +179,19 @@ public final class LogDamage {
                 SegmentCheck check = new SegmentCheck(store, path, logTag.getAsInt());
                 if (!check.isIntact(segment)) {
                     onFound(segment, check.findings(segment));
+                    checked = null;
                     return;
                 }
             }
             onIntact(segment);
+            checked = null;
         }
     }
 
     private synchronized void onFound(Segment segment, Findings file) {
         lastSuspect = null;
+        segment.hasHoles(true);
+        changed = true;
         if (!segment.isDropped() && !file.equals(found.put(segment, file))) {
             context.onCorruption(
                     segment.firstLsn(),
@@ -198,8 +203,10 @@ public final class LogDamage {
     }
 
     private synchronized void onIntact(Segment segment) {
+        segment.hasHoles(false);
         if (found.remove(segment) != null) {
             beyondRepair = false;
+            changed = true;
             segment.onRepaired();
         }
     }
@@ -244,6 +251,15 @@ public final class LogDamage {
             }
         });
         return !holes().equals(before);
+    }
+
+    /** Returns whether a segment has turned out to be corrupt or repaired since the last call. */
+    public boolean takeChange() {
+        boolean any = changed;
+        if (any) {
+            changed = false;
+        }
+        return any;
     }
 
     /** Records whether the last attempt at a repair has found no intact copy. */

@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
@@ -28,6 +29,7 @@ public final class EntryView {
     private final long activeEndPosition;
     private final LsnMarks activeMarks;
     private final RecentBatches recent;
+    private final Optional<LostSegments> lost;
 
     /**
      * Creates a view. Must be called on the shard thread.
@@ -35,7 +37,8 @@ public final class EntryView {
      * @param active the active segment, or null if there is none
      * @param countedFrom see {@link io.braid.log.table.LogTables#countedFrom}
      */
-    public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom, RecentBatches recent) {
+    public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom, RecentBatches recent, Optional<LostSegments> lost) {
+        this.lost = lost;
         this.recent = recent;
         this.offsets = new LogOffsets(countedFrom);
         this.set = set;
@@ -69,7 +72,20 @@ public final class EntryView {
         for (CompactedSet.Member member : compacted.members()) {
             first = Math.min(first, member.segment().firstLsn());
         }
+        if (lost.isPresent()) {
+            first = Math.min(first, lost.get().segments().losses().get(0).fromLsn());
+        }
         return first;
+    }
+
+    /** Returns the segments that may have lost batches at an LSN. */
+    Optional<SegmentManifest.Lost> lostAt(long lsn) {
+        return lost.isEmpty() ? Optional.empty() : lost.get().at(lsn);
+    }
+
+    /** See {@link LostSegments#check}. */
+    void checkLost(SegmentManifest.Lost ordinals, LogOrderReader.Topics topics) throws IOException {
+        lost.orElseThrow().check(ordinals, topics);
     }
 
     CompactedSet compacted() {
@@ -152,10 +168,10 @@ public final class EntryView {
         Extent floor = segments.isEmpty() ? null : extent(segments.get(floor(lsn)));
         boolean afterFloor = floor != null && floor.segment().firstLsn() <= lsn;
         if (afterFloor && lsn < floor.endLsn()) {
-            return Optional.of(new SegmentSpan(floor, floor.segment().firstLsn(), floor.endLsn(), compacted, offsets));
+            return Optional.of(new SegmentSpan(floor, floor.segment().firstLsn(), floor.endLsn(), compacted, offsets, lostAt(lsn).isPresent()));
         }
         long endLsn = from(lsn).map(next -> next.segment().firstLsn()).orElse(nextLsn);
-        return Optional.of(new SegmentSpan(null, afterFloor ? floor.endLsn() : firstLsn(), endLsn, compacted, offsets));
+        return Optional.of(new SegmentSpan(null, afterFloor ? floor.endLsn() : firstLsn(), endLsn, compacted, offsets, lostAt(lsn).isPresent()));
     }
 
     /** Returns the span that contains the offset before this one; empty at the start of the log. */

@@ -1,5 +1,6 @@
 package io.braid.log.read;
 
+import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.segment.CompactedSet;
@@ -68,6 +69,9 @@ public final class LogOrderReader {
     private final SortedOrder sorted;
     private final SortedWindows windows;
 
+    /** The last lost segments that held none of this reader's records. */
+    private Optional<SegmentManifest.Lost> passed = Optional.empty();
+
     public LogOrderReader() {
         this(SortedWindows.SHARED);
     }
@@ -91,11 +95,11 @@ public final class LogOrderReader {
      * @param endOffset the exclusive end: the committed end offset, or the offset of an earlier entry
      * @param maxBytes the approximate number of bytes to scan, which bounds the duration of a call however few
      *     batches are selected
-     * @return the offset to continue from: {@code endOffset}, or a lower offset if the sink, {@code maxBytes}
-     *     or a download stopped the read
+     * @return the offset to continue from: {@code endOffset}, or a lower offset if the sink, {@code maxBytes},
+     *     a download or a lost segment stopped the read
      * @throws SegmentDeletedException if the log has changed; take a new view and, if the sink received nothing, retry
      *     with the same offsets
-     * @throws CorruptBatchException if the data is corrupt on disk
+     * @throws CorruptBatchException if the data is corrupt on disk, or lost
      */
     public long read(EntryView view, long fromOffset, long endOffset, int maxBytes, Topics topics, Sink sink)
             throws IOException {
@@ -103,6 +107,11 @@ public final class LogOrderReader {
         long endLsn = Math.min(offsets.lsn(endOffset), view.nextLsn());
         OrderedPass pass = new OrderedPass(offsets, fromOffset, endLsn, maxBytes, topics, sink);
         long lsn = offsets.lsn(fromOffset);
+        Optional<SegmentManifest.Lost> lost = view.lostAt(lsn);
+        if (lsn < endLsn && isUnchecked(lost)) {
+            view.checkLost(lost.get(), topics);
+            passed = lost;
+        }
         if (view.compacted().isEmpty()) {
             lsn = readSegments(view, lsn, pass);
         } else {
@@ -123,12 +132,19 @@ public final class LogOrderReader {
         return appended;
     }
 
-    /** Reads the ordinary segments, and returns the LSN to continue from. */
+    private boolean isUnchecked(Optional<SegmentManifest.Lost> lost) {
+        return lost.isPresent() && !lost.equals(passed);
+    }
+
+    /** Reads the ordinary segments up to the next loss, and returns the LSN to continue from. */
     private long readSegments(EntryView view, long fromLsn, OrderedPass pass) throws IOException {
         long lsn = fromLsn;
-        while (lsn < pass.endLsn() && pass.canContinue()) {
+        while (lsn < pass.endLsn() && pass.canContinue() && !isUnchecked(view.lostAt(lsn))) {
             Optional<EntryView.Extent> extent = view.from(lsn);
-            lsn = extent.isEmpty() ? pass.endLsn() : read(view, extent.get(), lsn, pass);
+            long firstLsn = extent.map(next -> next.segment().firstLsn()).orElse(pass.endLsn());
+            lsn = extent.isEmpty() || (firstLsn > lsn && view.lostAt(firstLsn).isPresent())
+                    ? firstLsn
+                    : read(view, extent.get(), lsn, pass);
         }
         return Math.min(lsn, pass.endLsn());
     }
@@ -157,6 +173,7 @@ public final class LogOrderReader {
             Optional<EntryView.Extent> extent = view.from(lsn);
             long end = Math.min(endLsn, extent.map(EntryView.Extent::endLsn).orElse(endLsn));
             if ((lsn < compactedEndLsn && compactedFromLsn < end)
+                    || view.lostAt(lsn).isPresent()
                     || (extent.isPresent() && reaches(extent.get().segment(), timestampMs, topics))) {
                 long at = offsets.of(lsn);
                 while (at < offsets.of(end) && found.isEmpty()) {

@@ -237,7 +237,7 @@ public final class PartitionView implements ReadableRecords {
     private void checkGap(long offset, boolean incomplete, boolean original) throws IOException {
         BatchCursor next = index.from(offset);
         long gapEnd = next.next() ? next.baseOffset() : nextOffset;
-        if (gapEnd <= offset || mayBeSalvaged(offset) || (!incomplete && offset < index.compactedEnd())) {
+        if (gapEnd <= offset || mayBeSalvaged(offset, gapEnd) || (!incomplete && offset < index.compactedEnd())) {
             return;
         }
         if (!original || segments.inLogOrder().stream().anyMatch(Segment::isDropped)) {
@@ -246,8 +246,17 @@ public final class PartitionView implements ReadableRecords {
         throw new CorruptBatchException(offset, gapEnd - 1, "the log has lost their batches");
     }
 
-    /** Returns whether a gap starts in the archive, where a partial restore has reported and accepted it. */
-    private boolean mayBeSalvaged(long offset) throws IOException {
+    /**
+     * Returns whether a gap starts in the archive, where a partial restore has reported and accepted it. A gap that ends after the
+     * archive may also be due to a loss in the replica's own segments.
+     */
+    private boolean mayBeSalvaged(long offset, long gapEnd) throws IOException {
+        boolean endsInArchive = index.floor(gapEnd)
+                .filter(after -> after.baseOffset() == gapEnd && Ordinals.isArchived(after.segment()))
+                .isPresent();
+        if (!endsInArchive && (!segments.losses().isEmpty() || segments.all().stream().anyMatch(Segment::hasHoles))) {
+            return false;
+        }
         return (segments.archived().lastReplaced() > 0
                         || !segments.archived().segments().isEmpty())
                 && index.floor(offset)

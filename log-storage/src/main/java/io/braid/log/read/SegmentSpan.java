@@ -10,9 +10,10 @@ import java.io.IOException;
  * segments may hold further batches of the range. Immutable; any thread.
  *
  * @param extent null for the range between two segments
+ * @param hasLoss whether the range may have lost batches, which only a read reports
  */
 public record SegmentSpan(
-        EntryView.Extent extent, long fromLsn, long endLsn, CompactedSet compacted, LogOffsets offsets) {
+        EntryView.Extent extent, long fromLsn, long endLsn, CompactedSet compacted, LogOffsets offsets, boolean hasLoss) {
     /** Receives the partitions of a segment. */
     public interface PartitionVisitor {
         /**
@@ -43,7 +44,7 @@ public record SegmentSpan(
 
     /** Returns whether {@link #forEachPartition} is available, which requires that the segment is sealed. */
     public boolean isIndexed() {
-        return extent == null || extent.segment().isSealed();
+        return !hasLoss && (extent == null || extent.segment().isSealed());
     }
 
     /** Returns whether the range may hold a selected record at or after a timestamp. Reads only indexes; may block. */
@@ -62,7 +63,7 @@ public record SegmentSpan(
                 return true;
             }
         }
-        return extent == null || test.apply(extent.segment());
+        return extent == null || hasLoss || test.apply(extent.segment());
     }
 
     private boolean overlaps(Segment segment) {

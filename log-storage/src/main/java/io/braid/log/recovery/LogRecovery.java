@@ -253,9 +253,14 @@ public final class LogRecovery {
         for (int i = 0; i <= all.size(); i++) {
             Segment next = i < all.size() ? all.get(i) : null;
             long toLsn = next == null ? nextLsn : next.firstLsn();
-            if (deleted.add(fromLsn, toLsn) && deleted.isStored() && fromLsn < from.lsn()) {
-                report.lost(fromLsn, toLsn, files.directory(), 0, "segments before the checkpoint are missing");
-                lost.add(new SegmentManifest.Lost(first, (next == null ? nextOrdinal : next.ordinal()) - 1));
+            if (deleted.add(fromLsn, toLsn) && deleted.isStored()) {
+                int last = (next == null ? nextOrdinal : next.ordinal()) - 1;
+                if (fromLsn < from.lsn()) { // The replay has reported the later ones.
+                    report.lost(fromLsn, toLsn, files.directory(), 0, "segments before the checkpoint are missing");
+                }
+                if (first <= last) {
+                    lost.add(new SegmentManifest.Lost(first, last));
+                }
             }
             if (next != null) {
                 fromLsn = Math.max(fromLsn, next.endLsn());

@@ -1,5 +1,6 @@
 package io.braid.log.recovery;
 
+import io.braid.log.segment.SegmentFile;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.IoFunction;
 import io.braid.log.disk.RangeReader;
@@ -53,12 +54,12 @@ record UnfinishedTruncations(LogFiles files, int logTag) {
         if (target(files, path, logTag) == EntryScanner.ANY_LSN) {
             return;
         }
-        ByteBuffer head;
-        try (RangeReader reader = files.open(path)) {
-            head = ByteBuffer.allocate((int) Math.min(reader.size(), PAGE_BYTES));
-            reader.read(head, 0);
+        SegmentFile file = SegmentFile.active(files, path);
+        try {
+            file.rewrite(0, Math.min(file.reader().size(), PAGE_BYTES));
+        } finally {
+            file.release();
         }
-        DurableFiles.overwrite(path, 0, head.clear());
     }
 
     private void cutBefore(Path path, List<Candidate> before) throws IOException {

@@ -65,6 +65,7 @@ public final class Segment {
     /** Whether the index was rebuilt from a corrupt file, and therefore omits batches. */
     private volatile boolean incomplete;
 
+    private volatile boolean holes;
     private volatile long deletedByMs = Long.MAX_VALUE;
     private volatile InMemory inMemory;
     private volatile SegmentInfo info;
@@ -206,6 +207,15 @@ public final class Segment {
     /** Allows merges again, after the file was found intact. Any thread. */
     public void onRepaired() {
         corrupt = false;
+    }
+
+    /** Returns whether the file is known to lack entries. Any thread. */
+    public boolean hasHoles() {
+        return holes || incomplete;
+    }
+
+    public void hasHoles(boolean lacksEntries) {
+        holes = lacksEntries;
     }
 
     /** Returns whether the index omits batches that were lost. */

@@ -1,5 +1,6 @@
 package io.braid.log.segment;
 
+import java.util.ArrayList;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.Ordinals;
 import io.braid.log.index.SegmentIndex;
@@ -22,6 +23,7 @@ public final class SegmentList implements SegmentIndexes {
 
     private final ArchivedSegments archived;
     private final List<Segment> inLogOrder;
+    private final List<Loss> losses;
 
     SegmentList(
             ArchivedSegments archived,
@@ -35,6 +37,7 @@ public final class SegmentList implements SegmentIndexes {
                 ? this.segments
                 : Stream.concat(archived.segments().stream(), segments.stream()).toList();
         this.compacted = compacted;
+        this.losses = findLosses();
     }
 
     /** Returns the compacted segments, whose ordinals are above all others. */
@@ -62,9 +65,44 @@ public final class SegmentList implements SegmentIndexes {
         return !archived.segments().isEmpty() || !compacted.isEmpty();
     }
 
+    /** LSNs at which the replica's own segments may have lost batches without a trace in an index. */
+    public record Loss(long fromLsn, long endLsn, SegmentManifest.Lost ordinals) {}
+
+    /** Returns the sorted segments that have lost batches, and the ranges between segments that no deletion explains. */
+    public List<Loss> losses() {
+        return losses;
+    }
+
+    private List<Loss> findLosses() {
+        List<Loss> found = new ArrayList<>();
+        List<ArchivedSegments.Replaced> replaced = archived.replaced();
+        long lsn = replaced.isEmpty() ? 0 : replaced.get(replaced.size() - 1).endLsn();
+        int ordinal = archived.lastReplaced() + 1;
+        for (Segment segment : segments) {
+            boolean cutOff = ordinal == segment.ordinal() && segment != segments.get(0);
+            if (lsn < segment.firstLsn() && (cutOff || hasLost(ordinal, segment.ordinal() - 1))) {
+                found.add(new Loss(lsn, segment.firstLsn(), new SegmentManifest.Lost(ordinal, segment.ordinal() - 1)));
+            }
+            if (segment.isSorted() && (segment.hasHoles() || hasLost(segment.ordinal(), segment.lastOrdinal()))) {
+                var ordinals = new SegmentManifest.Lost(segment.ordinal(), segment.lastOrdinal());
+                found.add(new Loss(segment.firstLsn(), segment.endLsn(), ordinals));
+            }
+            lsn = segment.endLsn();
+            ordinal = segment.lastOrdinal() + 1;
+        }
+        if (hasLost(ordinal, Integer.MAX_VALUE)) {
+            found.add(new Loss(lsn, Long.MAX_VALUE, new SegmentManifest.Lost(ordinal, SegmentManifest.FIRST_COMPACTED - 2)));
+        }
+        return List.copyOf(found);
+    }
+
+    private boolean hasLost(int first, int last) {
+        return !lost.isEmpty() && lost.stream().anyMatch(range -> range.first() <= last && range.last() >= first);
+    }
+
     /** Returns whether a segment has lost batches. */
     public boolean hasLost(int ordinal) {
-        return !lost.isEmpty() && lost.stream().anyMatch(range -> range.covers(ordinal));
+        return hasLost(ordinal, ordinal);
     }
 
     /** Returns the segment that covers an ordinal, or null if it was deleted. */

@@ -60,11 +60,7 @@ public record SegmentManifest(long next, long goneLsn, List<Sorted> segments, Li
      * An inclusive range of segments that have lost batches. If a partition's link points into this range, the
      * partition may still have batches in older segments.
      */
-    public record Lost(int first, int last) {
-        public boolean covers(int ordinal) {
-            return ordinal >= first && ordinal <= last;
-        }
-    }
+    public record Lost(int first, int last) {}
 
     /**
      * A sorted segment.

@@ -1,5 +1,7 @@
 package io.braid.broker.cleaner;
 
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ArrayBlockingQueue;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
 import io.braid.broker.shard.Shards;
@@ -27,19 +29,20 @@ public final class Scrubber implements Component {
     private final CleanerThrottle throttle;
     private final LongAdder bytesRead = new LongAdder();
     private final CountDownLatch stop = new CountDownLatch(1);
+    private final BlockingQueue<Boolean> wakeups = new ArrayBlockingQueue<>(1);
     private final Thread thread;
 
     /**
      * Creates a scrubber that is not yet started.
      *
-     * @param bytesPerSecond 0 to disable it
+     * @param bytesPerSecond 0 to run only the requested passes, without a limit
      */
     public Scrubber(Shards shards, long bytesPerSecond, long intervalMs) {
         this.shards = shards;
         this.enabled = bytesPerSecond > 0;
         this.intervalMs = intervalMs;
         this.throttle = new CleanerThrottle(
-                (double) Math.max(1, bytesPerSecond),
+                (double) (enabled ? bytesPerSecond : Long.MAX_VALUE),
                 shards.runtime()::nowNs,
                 nanos -> stop.await(nanos, TimeUnit.NANOSECONDS));
         this.thread = shards.runtime().thread("braid-scrub", this::run);
@@ -47,8 +50,22 @@ public final class Scrubber implements Component {
 
     @Override
     public void schedule(Scheduler scheduler) {
+        thread.start();
+    }
+
+    /** Returns whether a log's segments have been found intact since a version of its shard, and otherwise requests that pass. */
+    public boolean verify(int shardId, int version) {
+        LogScrub log = shards.scrub(shardId).orElse(null);
+        if (log != null && log.request(version)) {
+            wakeups.offer(true);
+        }
+        return log != null && log.isVerified(version);
+    }
+
+    /** Like {@link #verify}, unless the scrub is disabled. */
+    public void suggest(int shardId, int version) {
         if (enabled) {
-            thread.start();
+            verify(shardId, version);
         }
     }
 
@@ -67,9 +84,16 @@ public final class Scrubber implements Component {
     private void run() {
         try {
             boolean busy = false;
-            while (!stop.await(busy ? 1 : Math.min(IDLE_MS, intervalMs), TimeUnit.MILLISECONDS)) {
+            while (true) {
+                wakeups.poll(busy ? 1 : Math.min(IDLE_MS, intervalMs), TimeUnit.MILLISECONDS);
+                if (stop.getCount() == 0) {
+                    return;
+                }
+                List<LogScrub> all = logs();
+                List<LogScrub> requested =
+                        all.stream().filter(LogScrub::isRequested).toList();
                 busy = false;
-                for (LogScrub log : logs()) {
+                for (LogScrub log : requested.isEmpty() && enabled ? all : requested) {
                     busy |= step(log);
                 }
             }
@@ -100,6 +124,7 @@ public final class Scrubber implements Component {
     @Override
     public void close() {
         stop.countDown();
+        wakeups.offer(true);
         Shutdown.join(thread, STOP_TIMEOUT_MS);
     }
 }

@@ -1,5 +1,8 @@
 package io.braid.broker.replication;
 
+import java.util.stream.Stream;
+import io.braid.broker.cleaner.Scrubber;
+import io.braid.broker.peer.ReplicaVerifyRequest;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.Scheduler;
@@ -41,7 +44,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaRepair implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRepair.class);
-    private static final long INTERVAL_MS = 500;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int BATCHES_PER_ATTEMPT = 256;
     private static final long QUIESCE_MS = 500;
@@ -53,6 +55,7 @@ public final class ReplicaRepair implements Component {
     private final PeerCalls peers;
     private final Executor disk;
     private final HoleRepairs holes;
+    private final ReplicaHandover handover;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
     private final Set<Integer> replacing = ConcurrentHashMap.newKeySet();
 
@@ -60,12 +63,13 @@ public final class ReplicaRepair implements Component {
     private final Map<Integer, Integer> forcedEpochs = new ConcurrentHashMap<>();
 
     /** @param disk runs the reads and writes of batches */
-    public ReplicaRepair(int self, MetadataSource metadata, Shards shards, PeerCalls peers, Executor disk) {
+    public ReplicaRepair(int self, MetadataSource metadata, Shards shards, Scrubber scrubber, PeerCalls peers, Executor disk) {
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
         this.peers = peers;
         this.disk = disk;
+        this.handover = new ReplicaHandover(self, metadata, shards.replication(), scrubber, peers);
         this.holes = new HoleRepairs(metadata, shards, peers, disk);
     }
 
@@ -73,11 +77,7 @@ public final class ReplicaRepair implements Component {
     public void addTo(PeerHandlers handlers) {
         handlers.respond(ReplicationApis.REPLICA_BATCH, ReplicaBatchRequest.class, this::serve);
         handlers.respond(ReplicationApis.REPLICA_ENTRIES, ReplicaEntriesRequest.class, holes::serve);
-    }
-
-    @Override
-    public void schedule(Scheduler scheduler) {
-        scheduler.every(INTERVAL_MS, this::poll);
+        handlers.respond(ReplicationApis.REPLICA_VERIFY, ReplicaVerifyRequest.class, handover::serve);
     }
 
     private CompletableFuture<ReplicaBatchResponse> serve(ReplicaBatchRequest request) {
@@ -104,7 +104,8 @@ public final class ReplicaRepair implements Component {
                 .exceptionally(absentOrCorrupt -> new ReplicaBatchResponse());
     }
 
-    private void poll() {
+    /** Starts an attempt for each damaged or removed log that has none. */
+    public void poll() {
         ClusterImage image = metadata.image();
         Map<Integer, LogDamage> damaged = shards.replication().damaged();
         replacing.stream().filter(id -> !damaged.containsKey(id)).forEach(id -> replace(id, false));
@@ -112,7 +113,7 @@ public final class ReplicaRepair implements Component {
         damaged.forEach((id, damage) -> {
             ShardImage shard = image.shard(id).orElse(null);
             if (shard != null && shard.replicas().contains(self) && inFlight.add(id)) {
-                List<Integer> others = shard.replicas().stream()
+                List<Integer> others = Stream.concat(shard.replicas().stream(), handover.donors(id).stream()).distinct()
                         .filter(broker ->
                                 broker != self && LogComparison.isRunning(image, broker) && repairs(image, broker))
                         .toList();
@@ -137,6 +138,7 @@ public final class ReplicaRepair implements Component {
                         .whenComplete((done, failure) -> inFlight.remove(id));
             }
         });
+        handover.poll(damaged.keySet());
     }
 
     static boolean repairs(ClusterImage image, int brokerId) {

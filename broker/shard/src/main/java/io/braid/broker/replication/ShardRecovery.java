@@ -1,5 +1,6 @@
 package io.braid.broker.replication;
 
+import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
@@ -38,12 +39,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardRecovery implements Component {
     private static final Logger LOG = LoggerFactory.getLogger(ShardRecovery.class);
-    private static final long INTERVAL_MS = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final int self;
     private final MetadataSource metadata;
     private final ShardReplication shards;
+    private final Scrubber scrubber;
     private final PeerCalls peers;
     private final TailCopies tails;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
@@ -51,7 +52,8 @@ public final class ShardRecovery implements Component {
     private final LongAdder missingLogElections = new LongAdder();
     private volatile long uncleanElections;
 
-    public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, PeerCalls peers, Executor reads) {
+    public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, Scrubber scrubber, PeerCalls peers, Executor reads) {
+        this.scrubber = scrubber;
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
@@ -78,6 +80,11 @@ public final class ShardRecovery implements Component {
         if (!isOwn(request.clusterId())) {
             return CompletableFuture.completedFuture(new ReplicaLogResponse());
         }
+        // An operator may have to choose a log, so the replicas repair each other first.
+        metadata.image()
+                .shard(request.shardId())
+                .filter(shard -> shard.isr().isEmpty())
+                .ifPresent(shard -> scrubber.suggest(shard.id(), shard.version()));
         if (request.donorId() >= 0) {
             tails.start(request.clusterId(), request.shardId(), request.donorId());
         }
@@ -87,12 +94,6 @@ public final class ShardRecovery implements Component {
                         log,
                         log.map(ReplicaLog::loss).orElse(ReplicaLog.Loss.NONE),
                         log.map(ReplicaLog::removedEndLsn).orElse(0L)));
-    }
-
-    /** Starts the periodic check. Call once the broker is serving. */
-    @Override
-    public void schedule(Scheduler scheduler) {
-        scheduler.every(INTERVAL_MS, this::poll);
     }
 
     /** Returns the number of elections without the log of the last ISR member, which may have had more records. */
@@ -119,7 +120,8 @@ public final class ShardRecovery implements Component {
                         .toList());
     }
 
-    private void poll() {
+    /** Starts the comparisons that are due. Call once the broker is serving. */
+    public void poll() {
         ClusterImage image = metadata.image();
         logged.keySet()
                 .removeIf(id ->

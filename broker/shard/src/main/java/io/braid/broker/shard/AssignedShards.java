@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import java.util.TreeMap;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.ElectionHistory;
 import io.braid.controller.MetadataVersion;
@@ -52,10 +53,10 @@ final class AssignedShards {
     /** The suspended shards that could not read the object store, and whose retries have not started. */
     private final Queue<Integer> deferred = new ConcurrentLinkedQueue<>();
 
-    /** The logs of shards that have moved away, until their archives are verified. Changed only under {@link #opening}. */
+    /** The logs of shards that have moved away, until a remaining replica and their archives are verified. Changed only under {@link #opening}. */
     private final Map<Integer, Removal> removals = new ConcurrentHashMap<>();
 
-    private record Removal(ShardImage shard, AtomicBoolean due) {}
+    private record Removal(ShardImage shard, AtomicBoolean replaced, AtomicBoolean due) {}
 
     /** An image that is at least as new as {@link #assignments}, or null before the first. */
     private volatile ClusterImage latest;
@@ -92,6 +93,7 @@ final class AssignedShards {
 
     /** Applies a new metadata image. Calls must not overlap, and may block while a log is opened. */
     void apply(ClusterImage image) {
+        ClusterImage previous = latest;
         latest = image;
         for (ShardImage shard : image.shards()) {
             boolean mine = isMine(shard);
@@ -106,7 +108,12 @@ final class AssignedShards {
                 }
             }
             if (!mine && (assignments.containsKey(shard.id()) || shards.contains(shard.id()))) {
-                drop(shard);
+                drop(
+                        shard,
+                        previous != null
+                                && previous.shard(shard.id())
+                                        .filter(this::isReplacedByMove)
+                                        .isPresent());
             }
         }
         Stream.concat(assignments.keySet().stream(), shards.ids().stream())
@@ -137,6 +144,11 @@ final class AssignedShards {
         return host != null && host.log().archive().mayHoldLastCopies();
     }
 
+    /** Returns whether a move has just verified a copy of this broker's log, or was canceled before that log caught up. */
+    private boolean isReplacedByMove(ShardImage before) {
+        return before.isr().contains(brokerId) ? !before.adding().isEmpty() && !before.adding().contains(brokerId) : before.adding().contains(brokerId);
+    }
+
     private boolean isMine(ShardImage shard) {
         return shard.replicas().contains(brokerId) || shard.leader() == brokerId;
     }
@@ -148,7 +160,7 @@ final class AssignedShards {
         if (before != null) {
             assign(image, before, ShardAssignment.of(image, removed));
         }
-        drop(removed);
+        drop(removed, true);
     }
 
     private static ShardImage removed(int id, ShardAssignment before) {
@@ -163,7 +175,7 @@ final class AssignedShards {
     }
 
     /** Deletes the local data of a shard that has moved away, possibly while this broker was down. */
-    private void drop(ShardImage shard) {
+    private void drop(ShardImage shard, boolean replaced) {
         int id = shard.id();
         synchronized (opening) {
             assignments.remove(id);
@@ -172,26 +184,62 @@ final class AssignedShards {
             if (suspended.contains(id)) {
                 return; // The rebuild calls dropIfMoved.
             }
-            release(shard);
+            release(shard, replaced);
         }
     }
 
     /**
-     * Deletes a log now, or once the store is known to have its archived records. The leader has the rest, so the log stays
-     * until an image names one.
+     * Deletes a log once a remaining replica is known to be intact, and the store is known to have its archived records. The log
+     * also stays until an image names a leader.
+     *
+     * @param replaced whether the remaining replicas need no verification
      */
-    private void release(ShardImage shard) {
+    private void release(ShardImage shard, boolean replaced) {
         if (lacksLeader(shard)) {
             return;
         }
         ShardHost host = shards.find(shard.id());
-        if (shard.replicas().isEmpty() || !mayHoldLastCopies(host)) {
+        if (shard.replicas().isEmpty() || host == null || (replaced && !mayHoldLastCopies(host))) {
             deleteLog(shard);
             return;
         }
-        Removal removal = new Removal(shard, new AtomicBoolean());
-        removals.put(shard.id(), removal);
-        host.submit(nowMs -> host.log().archive().onRemoved(() -> removal.due().set(true)));
+        removals.put(shard.id(), new Removal(shard, new AtomicBoolean(), new AtomicBoolean()));
+        if (replaced) {
+            onRemovalVerified(shard.id(), shard.version());
+        } else {
+            LOG.info("event=shard_kept shard={} replicas={} version={}", shard.id(), shard.replicas(), shard.version());
+        }
+    }
+
+    /** Returns the version at which each log was removed that waits for the verification of a remaining replica. Any thread. */
+    Map<Integer, Integer> unverifiedRemovals() {
+        Map<Integer, Integer> versions = new TreeMap<>();
+        removals.forEach((id, removal) -> {
+            if (!removal.replaced().get()) {
+                versions.put(id, removal.shard().version());
+            }
+        });
+        return versions;
+    }
+
+    /** Continues a removal, unless it was canceled. Any thread. */
+    void onRemovalVerified(int shardId, int version) {
+        Removal removal = removals.get(shardId);
+        if (removal == null
+                || removal.shard().version() != version
+                || removal.replaced().getAndSet(true)) {
+            return;
+        }
+        ShardHost host = shards.find(shardId);
+        if (mayHoldLastCopies(host)) {
+            host.submit(nowMs -> {
+                if (removal.equals(removals.get(shardId))) {
+                    host.log().archive().onRemoved(() -> removal.due().set(true));
+                }
+            });
+        } else {
+            removal.due().set(true);
+        }
     }
 
     private static boolean lacksLeader(ShardImage shard) {
@@ -401,7 +449,7 @@ final class AssignedShards {
     private void releaseReopened(ShardHost host, ShardImage shard) {
         ShardAssignment assignment = ShardAssignment.of(latest, shard);
         host.submit(nowMs -> host.assign(assignment, nowMs));
-        release(shard);
+        release(shard, false);
     }
 
     /** See {@link ShardReplication#finishInstall}. */

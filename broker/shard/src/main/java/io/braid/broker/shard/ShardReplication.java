@@ -172,6 +172,16 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
         });
     }
 
+    /** Returns the shard versions at which this broker's replicas were removed, if they wait for a verification. Any thread. */
+    public Map<Integer, Integer> unverifiedRemovals() {
+        return assigned.unverifiedRemovals();
+    }
+
+    /** Allows the deletion of a removed replica's log. Any thread. */
+    public void onRemovalVerified(int shardId, int version) {
+        assigned.onRemovalVerified(shardId, version);
+    }
+
     /** Makes a replica leave the ISR and then copy the leader's log, or cancels that. Any thread. */
     public void wantCopy(int shardId, boolean wanted) {
         shards.submitControl(shardId, (host, nowMs) -> host.wantCopy(wanted, nowMs));

@@ -125,6 +125,7 @@ class DeferredRecoveryTest {
         assertThat(files).exists();
 
         down = false;
+        verifyRemainingReplicas();
         pollUntil(() -> !Files.exists(files));
         assertThat(brokers.follower.recovering()).isZero();
     }
@@ -143,7 +144,15 @@ class DeferredRecoveryTest {
 
         brokers.controller.apply(new Command.UnfenceBroker(leader, brokers.brokerEpochs[leader]));
         brokers.apply();
-        assertThat(files).doesNotExist();
+        assertThat(files).exists();
+        verifyRemainingReplicas();
+        pollUntil(() -> !Files.exists(files));
+    }
+
+    private void verifyRemainingReplicas() {
+        ShardReplication removed = brokers.follower.replication();
+        pollUntil(() -> !removed.unverifiedRemovals().isEmpty());
+        removed.unverifiedRemovals().forEach(removed::onRemovalVerified);
     }
 
     private void moveOffTheFollower() {

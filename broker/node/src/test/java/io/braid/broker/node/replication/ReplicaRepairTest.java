@@ -105,6 +105,21 @@ class ReplicaRepairTest {
     }
 
     @Test
+    void removedReplicaKeepsItsLogUntilItHasRepairedTheOthers() throws Exception {
+        corrupt(1, 7);
+        corrupt(2, 7);
+        Path removed = segment(3);
+        ClusterImage image = NodeInternals.image(cluster.node(1).node());
+        int shard = image.shardOf(image.topic("t").orElseThrow(), 0).id();
+
+        NodeInternals.submit(
+                cluster.node(1).node(), new Command.MoveShards(List.of(new Command.ShardMove(shard, List.of(1, 2)))));
+
+        Waits.await("the deletion").until(() -> Files.notExists(removed));
+        awaitAllRecords();
+    }
+
+    @Test
     void leaderWithATruncatedSegmentGetsItsRecordsBack() throws Exception {
         int leader = cluster.leader("t");
         Path segment = segment(leader);
