@@ -1,6 +1,5 @@
 package io.braid.log;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.damage.SegmentCheck;
@@ -23,6 +22,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
@@ -187,7 +187,9 @@ public final class LogScrub {
     /** Verifies the flushed part of an unsealed segment. A concurrent truncation or seal only causes a needless check. */
     private void verifyFlushed(Segment segment, SegmentStore disk) throws IOException {
         long flushed = flushedPosition.getAsLong();
-        long end = LogPosition.segment(flushed) > segment.ordinal() ? segment.endPosition() : LogPosition.position(flushed);
+        long end = LogPosition.segment(flushed) > segment.ordinal()
+                ? segment.endPosition()
+                : LogPosition.position(flushed);
         if (LogPosition.segment(flushed) >= segment.ordinal()
                 && !new SegmentCheck(disk, segment.file().path(), logTag.getAsInt())
                         .isIntact(segment.firstLsn(), end)) {

@@ -1,17 +1,16 @@
 package io.braid.log;
 
-import java.util.Optional;
-import io.braid.log.segment.SegmentList;
-import io.braid.log.read.LostSegments;
 import io.braid.log.index.ActiveIndexView;
 import io.braid.log.index.IndexSnapshot;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.read.EntryView;
+import io.braid.log.read.LostSegments;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.PartitionViews;
 import io.braid.log.read.RecentBatches;
 import io.braid.log.segment.Segment;
+import io.braid.log.segment.SegmentList;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.PartitionKey;
@@ -20,6 +19,7 @@ import io.braid.log.table.TableSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Creates immutable views of a log for other threads. The index and entry views are created on demand and cached; every

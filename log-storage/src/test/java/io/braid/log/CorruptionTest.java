@@ -1,7 +1,5 @@
 package io.braid.log;
 
-import io.braid.log.read.LogOrderReader;
-import io.braid.log.read.EntryView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +10,8 @@ import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogFiles;
+import io.braid.log.read.EntryView;
+import io.braid.log.read.LogOrderReader;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -28,7 +28,12 @@ final class RecoveryRole implements Component {
         this.node = node;
         shards = node.shards().replication();
         recovery = new ShardRecovery(
-                node.id(), node.metadata(), shards, scrubber, node.peers(), node.pools().readers());
+                node.id(),
+                node.metadata(),
+                shards,
+                scrubber,
+                node.peers(),
+                node.pools().readers());
         repair = new ReplicaRepair(
                 node.id(),
                 node.metadata(),

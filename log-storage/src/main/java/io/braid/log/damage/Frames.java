@@ -8,9 +8,9 @@ import io.braid.log.entry.RunWalk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Restores the {@linkplain EntryScanner frames} of a sealed segment, which follow from the positions of its entries. Adjacent entries
@@ -29,14 +29,14 @@ final class Frames {
 
     /** Durably rewrites the wrong frames of a file without holes. */
     static void restore(SegmentStore store, Path path, int logTag) throws IOException {
-        try (RangeReader reader = store.open(path);
-                FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+        Map<Long, ByteBuffer> frames = new TreeMap<>();
+        try (RangeReader reader = store.open(path)) {
             EntryScanner scanner = EntryScanner.onHeap(reader, logTag, 0);
             long end = 0;
             for (boolean more = scanner.search(EntryScanner.ANY_LSN); more; ) {
                 long frame = scanner.entryPosition() - BYTES;
                 if (!isMetadata(reader, end, frame)) {
-                    write(file, end, META | (int) (frame - end - BYTES));
+                    frames.put(end, encode(META | (int) (frame - end - BYTES)));
                 }
                 do {
                     end = scanner.endPosition();
@@ -44,11 +44,11 @@ final class Frames {
                 } while (more && scanner.entryPosition() == end);
                 int length = (int) (end - frame - BYTES);
                 if (read(reader, frame) != length) {
-                    write(file, frame, length);
+                    frames.put(frame, encode(length));
                 }
             }
-            file.force(false);
         }
+        DurableFiles.overwrite(path, frames);
     }
 
     private static boolean isMetadata(RangeReader reader, long from, long to) throws IOException {
@@ -69,8 +69,7 @@ final class Frames {
         return frame.getInt(0);
     }
 
-    private static void write(FileChannel file, long at, int frame) throws IOException {
-        DurableFiles.write(
-                file, ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(0, frame), at);
+    private static ByteBuffer encode(int frame) {
+        return ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(0, frame);
     }
 }

@@ -9,13 +9,13 @@ import io.braid.log.index.LsnMarks;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
@@ -89,16 +89,15 @@ record HolePatch(Hole hole, List<ByteBuffer> entries, long[] positions, boolean 
     void write(int logTag) throws IOException {
         Segment segment = hole.segment();
         Path path = segment.file().path();
-        try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-            for (int i = 0; i < positions.length; i++) {
-                ByteBuffer entry = entries.get(i).duplicate();
-                long forced = EntryHeader.forced(entry, 0);
-                boolean plausible = forced <= LogPosition.of(segment.ordinal(), positions[i]);
-                EntryHeader.restamp(entry, 0, logTag, plausible ? forced : 0, new CRC32C());
-                DurableFiles.write(file, entry, positions[i]);
-            }
-            file.force(true);
+        Map<Long, ByteBuffer> ranges = new TreeMap<>();
+        for (int i = 0; i < positions.length; i++) {
+            ByteBuffer entry = entries.get(i).duplicate();
+            long forced = EntryHeader.forced(entry, 0);
+            boolean plausible = forced <= LogPosition.of(segment.ordinal(), positions[i]);
+            EntryHeader.restamp(entry, 0, logTag, plausible ? forced : 0, new CRC32C());
+            ranges.put(positions[i], entry);
         }
+        DurableFiles.overwrite(path, ranges);
         try (RangeReader reader = segment.file().store().open(path)) {
             if (!Hole.find(segment, reader, logTag).isEmpty()) {
                 return;

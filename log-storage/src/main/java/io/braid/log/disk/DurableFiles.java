@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** File system operations that survive a power failure. Stateless; all methods block. */
 public final class DurableFiles {
@@ -102,9 +103,14 @@ public final class DurableFiles {
 
     /** Replaces bytes of an existing file in place, and fsyncs it. The buffer is not modified. */
     public static void overwrite(Path file, long position, ByteBuffer bytes) throws IOException {
+        overwrite(file, Map.of(position, bytes));
+    }
+
+    /** Like {@link #overwrite(Path, long, ByteBuffer)}, for bytes at several positions. */
+    public static void overwrite(Path file, Map<Long, ByteBuffer> ranges) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            for (ByteBuffer rest = bytes.slice(); rest.hasRemaining(); ) {
-                channel.write(rest, position + rest.position());
+            for (Map.Entry<Long, ByteBuffer> range : ranges.entrySet()) {
+                write(channel, range.getValue().slice(), range.getKey());
             }
             channel.force(false);
         }

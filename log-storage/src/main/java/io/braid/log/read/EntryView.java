@@ -1,6 +1,5 @@
 package io.braid.log.read;
 
-import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
@@ -9,6 +8,7 @@ import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentSet;
+import io.braid.log.sorted.SegmentManifest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +37,14 @@ public final class EntryView {
      * @param active the active segment, or null if there is none
      * @param countedFrom see {@link io.braid.log.table.LogTables#countedFrom}
      */
-    public EntryView(SegmentSet set, Segment active, long nextLsn, int logTag, long countedFrom, RecentBatches recent, Optional<LostSegments> lost) {
+    public EntryView(
+            SegmentSet set,
+            Segment active,
+            long nextLsn,
+            int logTag,
+            long countedFrom,
+            RecentBatches recent,
+            Optional<LostSegments> lost) {
         this.lost = lost;
         this.recent = recent;
         this.offsets = new LogOffsets(countedFrom);
@@ -168,10 +175,22 @@ public final class EntryView {
         Extent floor = segments.isEmpty() ? null : extent(segments.get(floor(lsn)));
         boolean afterFloor = floor != null && floor.segment().firstLsn() <= lsn;
         if (afterFloor && lsn < floor.endLsn()) {
-            return Optional.of(new SegmentSpan(floor, floor.segment().firstLsn(), floor.endLsn(), compacted, offsets, lostAt(lsn).isPresent()));
+            return Optional.of(new SegmentSpan(
+                    floor,
+                    floor.segment().firstLsn(),
+                    floor.endLsn(),
+                    compacted,
+                    offsets,
+                    lostAt(lsn).isPresent()));
         }
         long endLsn = from(lsn).map(next -> next.segment().firstLsn()).orElse(nextLsn);
-        return Optional.of(new SegmentSpan(null, afterFloor ? floor.endLsn() : firstLsn(), endLsn, compacted, offsets, lostAt(lsn).isPresent()));
+        return Optional.of(new SegmentSpan(
+                null,
+                afterFloor ? floor.endLsn() : firstLsn(),
+                endLsn,
+                compacted,
+                offsets,
+                lostAt(lsn).isPresent()));
     }
 
     /** Returns the span that contains the offset before this one; empty at the start of the log. */

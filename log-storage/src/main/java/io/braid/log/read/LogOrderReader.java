@@ -1,11 +1,11 @@
 package io.braid.log.read;
 
-import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.segment.CompactedSet;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
+import io.braid.log.sorted.SegmentManifest;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.util.ArrayList;

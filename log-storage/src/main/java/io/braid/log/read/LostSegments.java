@@ -45,7 +45,9 @@ public record LostSegments(SegmentList segments, IndexSnapshot index, TableSnaps
         long next = batches.floor(Math.min(end, batches.firstOffsetFromSegment(ordinals.first())) - 1)
                 .map(before -> before.lastOffset() + 1)
                 .orElse(0L);
-        next = Math.max(Math.max(next, firstOffset), Math.max(state.logStartOffset(), state.copy().endOffset()));
+        next = Math.max(
+                Math.max(next, firstOffset),
+                Math.max(state.logStartOffset(), state.copy().endOffset()));
         next = Math.max(next, batches.compactedEnd());
         for (BatchCursor cursor = batches.from(next); next < end; next = cursor.lastOffset() + 1) {
             long found = cursor.next() ? cursor.baseOffset() : end;

@@ -254,7 +254,8 @@ public final class PartitionView implements ReadableRecords {
         boolean endsInArchive = index.floor(gapEnd)
                 .filter(after -> after.baseOffset() == gapEnd && Ordinals.isArchived(after.segment()))
                 .isPresent();
-        if (!endsInArchive && (!segments.losses().isEmpty() || segments.all().stream().anyMatch(Segment::hasHoles))) {
+        if (!endsInArchive
+                && (!segments.losses().isEmpty() || segments.all().stream().anyMatch(Segment::hasHoles))) {
             return false;
         }
         return (segments.archived().lastReplaced() > 0

@@ -13,7 +13,12 @@ import java.io.IOException;
  * @param hasLoss whether the range may have lost batches, which only a read reports
  */
 public record SegmentSpan(
-        EntryView.Extent extent, long fromLsn, long endLsn, CompactedSet compacted, LogOffsets offsets, boolean hasLoss) {
+        EntryView.Extent extent,
+        long fromLsn,
+        long endLsn,
+        CompactedSet compacted,
+        LogOffsets offsets,
+        boolean hasLoss) {
     /** Receives the partitions of a segment. */
     public interface PartitionVisitor {
         /**

@@ -1,14 +1,13 @@
 package io.braid.log.recovery;
 
-import io.braid.log.segment.SegmentFile;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.IoFunction;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.files.LogFiles;
+import io.braid.log.segment.SegmentFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

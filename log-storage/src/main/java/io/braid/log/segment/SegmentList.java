@@ -1,6 +1,5 @@
 package io.braid.log.segment;
 
-import java.util.ArrayList;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.index.Ordinals;
 import io.braid.log.index.SegmentIndex;
@@ -8,6 +7,7 @@ import io.braid.log.index.SegmentIndexes;
 import io.braid.log.sorted.SegmentManifest;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -91,7 +91,8 @@ public final class SegmentList implements SegmentIndexes {
             ordinal = segment.lastOrdinal() + 1;
         }
         if (hasLost(ordinal, Integer.MAX_VALUE)) {
-            found.add(new Loss(lsn, Long.MAX_VALUE, new SegmentManifest.Lost(ordinal, SegmentManifest.FIRST_COMPACTED - 2)));
+            found.add(new Loss(
+                    lsn, Long.MAX_VALUE, new SegmentManifest.Lost(ordinal, SegmentManifest.FIRST_COMPACTED - 2)));
         }
         return List.copyOf(found);
     }

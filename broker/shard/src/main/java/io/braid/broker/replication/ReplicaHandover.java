@@ -1,11 +1,14 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.cleaner.Scrubber;
+import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ReplicaVerifyRequest;
 import io.braid.broker.peer.ReplicaVerifyResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.ShardReplication;
 import io.braid.broker.shard.replica.LogComparison;
+import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import io.braid.broker.handler.MetadataSource;
-import io.braid.image.ClusterImage;
-import io.braid.image.ShardImage;
 
 /**
  * Keeps the log of a removed replica until an in-sync replica has verified all its own files, because the removed one may have the last

@@ -1,15 +1,13 @@
 package io.braid.broker.replication;
 
-import java.util.stream.Stream;
 import io.braid.broker.cleaner.Scrubber;
-import io.braid.broker.peer.ReplicaVerifyRequest;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.Scheduler;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicaBatchRequest;
 import io.braid.broker.peer.ReplicaBatchResponse;
 import io.braid.broker.peer.ReplicaEntriesRequest;
+import io.braid.broker.peer.ReplicaVerifyRequest;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.Shards;
 import io.braid.broker.shard.replica.LogComparison;
@@ -31,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
@@ -63,7 +62,8 @@ public final class ReplicaRepair implements Component {
     private final Map<Integer, Integer> forcedEpochs = new ConcurrentHashMap<>();
 
     /** @param disk runs the reads and writes of batches */
-    public ReplicaRepair(int self, MetadataSource metadata, Shards shards, Scrubber scrubber, PeerCalls peers, Executor disk) {
+    public ReplicaRepair(
+            int self, MetadataSource metadata, Shards shards, Scrubber scrubber, PeerCalls peers, Executor disk) {
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
@@ -113,7 +113,8 @@ public final class ReplicaRepair implements Component {
         damaged.forEach((id, damage) -> {
             ShardImage shard = image.shard(id).orElse(null);
             if (shard != null && shard.replicas().contains(self) && inFlight.add(id)) {
-                List<Integer> others = Stream.concat(shard.replicas().stream(), handover.donors(id).stream()).distinct()
+                List<Integer> others = Stream.concat(shard.replicas().stream(), handover.donors(id).stream())
+                        .distinct()
                         .filter(broker ->
                                 broker != self && LogComparison.isRunning(image, broker) && repairs(image, broker))
                         .toList();

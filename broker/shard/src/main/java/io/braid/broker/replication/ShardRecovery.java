@@ -4,7 +4,6 @@ import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
-import io.braid.broker.handler.Scheduler;
 import io.braid.broker.operator.Alert;
 import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.SimilarIssues;
@@ -52,7 +51,13 @@ public final class ShardRecovery implements Component {
     private final LongAdder missingLogElections = new LongAdder();
     private volatile long uncleanElections;
 
-    public ShardRecovery(int self, MetadataSource metadata, ShardReplication shards, Scrubber scrubber, PeerCalls peers, Executor reads) {
+    public ShardRecovery(
+            int self,
+            MetadataSource metadata,
+            ShardReplication shards,
+            Scrubber scrubber,
+            PeerCalls peers,
+            Executor reads) {
         this.scrubber = scrubber;
         this.self = self;
         this.metadata = metadata;

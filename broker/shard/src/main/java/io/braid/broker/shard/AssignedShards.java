@@ -1,6 +1,5 @@
 package io.braid.broker.shard;
 
-import java.util.TreeMap;
 import io.braid.broker.shard.replica.ShardAssignment;
 import io.braid.controller.ElectionHistory;
 import io.braid.controller.MetadataVersion;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -146,7 +146,9 @@ final class AssignedShards {
 
     /** Returns whether a move has just verified a copy of this broker's log, or was canceled before that log caught up. */
     private boolean isReplacedByMove(ShardImage before) {
-        return before.isr().contains(brokerId) ? !before.adding().isEmpty() && !before.adding().contains(brokerId) : before.adding().contains(brokerId);
+        return before.isr().contains(brokerId)
+                ? !before.adding().isEmpty() && !before.adding().contains(brokerId)
+                : before.adding().contains(brokerId);
     }
 
     private boolean isMine(ShardImage shard) {
