@@ -2,6 +2,7 @@ package io.braid.broker.cleaner;
 
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Scheduler;
+import io.braid.broker.replication.LogVerifier;
 import io.braid.broker.shard.Shards;
 import io.braid.log.LogScrub;
 import io.braid.log.disk.SegmentDeletedException;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the {@link LogScrub} of every replica on this broker in turn, on one paced thread. Thread-safe. */
-public final class Scrubber implements Component {
+public final class Scrubber implements Component, LogVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final long IDLE_MS = 10_000;
     private static final long STOP_TIMEOUT_MS = 30_000;
@@ -53,7 +54,7 @@ public final class Scrubber implements Component {
         thread.start();
     }
 
-    /** Returns whether a log's segments have been found intact since a version of its shard, and otherwise requests that pass. */
+    @Override
     public boolean verify(int shardId, int version) {
         LogScrub log = shards.scrub(shardId).orElse(null);
         if (log != null && log.request(version)) {
@@ -62,7 +63,7 @@ public final class Scrubber implements Component {
         return log != null && log.isVerified(version);
     }
 
-    /** Like {@link #verify}, unless the scrub is disabled. */
+    @Override
     public void suggest(int shardId, int version) {
         if (enabled) {
             verify(shardId, version);

@@ -1,6 +1,5 @@
 package io.braid.broker.replication;
 
-import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.ReplicaVerifyRequest;
 import io.braid.broker.peer.ReplicaVerifyResponse;
@@ -27,18 +26,18 @@ final class ReplicaHandover {
     private final int self;
     private final MetadataSource metadata;
     private final ShardReplication shards;
-    private final Scrubber scrubber;
+    private final LogVerifier verifier;
     private final PeerCalls peers;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
 
     /** The removed replicas that have requested a verification, by shard. */
     private final Map<Integer, Set<Integer>> removed = new ConcurrentHashMap<>();
 
-    ReplicaHandover(int self, MetadataSource metadata, ShardReplication shards, Scrubber scrubber, PeerCalls peers) {
+    ReplicaHandover(int self, MetadataSource metadata, ShardReplication shards, LogVerifier verifier, PeerCalls peers) {
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
-        this.scrubber = scrubber;
+        this.verifier = verifier;
         this.peers = peers;
     }
 
@@ -48,7 +47,7 @@ final class ReplicaHandover {
         }
         removed.computeIfAbsent(request.shardId(), id -> new ConcurrentSkipListSet<>())
                 .add(request.brokerId());
-        return scrubber.verify(request.shardId(), request.shardVersion())
+        return verifier.verify(request.shardId(), request.shardVersion())
                 ? shards.isIntact(request.shardId()).thenApply(ReplicaVerifyResponse::new)
                 : CompletableFuture.completedFuture(new ReplicaVerifyResponse(false));
     }

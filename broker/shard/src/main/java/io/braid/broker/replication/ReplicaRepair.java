@@ -1,6 +1,5 @@
 package io.braid.broker.replication;
 
-import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.peer.PeerHandlers;
@@ -63,13 +62,13 @@ public final class ReplicaRepair implements Component {
 
     /** @param disk runs the reads and writes of batches */
     public ReplicaRepair(
-            int self, MetadataSource metadata, Shards shards, Scrubber scrubber, PeerCalls peers, Executor disk) {
+            int self, MetadataSource metadata, Shards shards, LogVerifier verifier, PeerCalls peers, Executor disk) {
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
         this.peers = peers;
         this.disk = disk;
-        this.handover = new ReplicaHandover(self, metadata, shards.replication(), scrubber, peers);
+        this.handover = new ReplicaHandover(self, metadata, shards.replication(), verifier, peers);
         this.holes = new HoleRepairs(metadata, shards, peers, disk);
     }
 

@@ -1,6 +1,5 @@
 package io.braid.broker.replication;
 
-import io.braid.broker.cleaner.Scrubber;
 import io.braid.broker.component.Component;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.handler.MetadataSource;
@@ -43,7 +42,7 @@ public final class ShardRecovery implements Component {
     private final int self;
     private final MetadataSource metadata;
     private final ShardReplication shards;
-    private final Scrubber scrubber;
+    private final LogVerifier verifier;
     private final PeerCalls peers;
     private final TailCopies tails;
     private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
@@ -55,10 +54,10 @@ public final class ShardRecovery implements Component {
             int self,
             MetadataSource metadata,
             ShardReplication shards,
-            Scrubber scrubber,
+            LogVerifier verifier,
             PeerCalls peers,
             Executor reads) {
-        this.scrubber = scrubber;
+        this.verifier = verifier;
         this.self = self;
         this.metadata = metadata;
         this.shards = shards;
@@ -89,7 +88,7 @@ public final class ShardRecovery implements Component {
         metadata.image()
                 .shard(request.shardId())
                 .filter(shard -> shard.isr().isEmpty())
-                .ifPresent(shard -> scrubber.suggest(shard.id(), shard.version()));
+                .ifPresent(shard -> verifier.suggest(shard.id(), shard.version()));
         if (request.donorId() >= 0) {
             tails.start(request.clusterId(), request.shardId(), request.donorId());
         }
