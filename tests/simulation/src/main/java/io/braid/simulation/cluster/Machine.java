@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** A host with a clock and a disk, which runs a shipped node and restarts it after a fatal error, like a service manager. */
@@ -37,6 +38,9 @@ public final class Machine {
 
     /** The shards whose flushed data a fault has corrupted, here or on the source of their copy. */
     public final Set<Integer> corruptShards = new TreeSet<>();
+
+    /** The segments in which a fault has made entries unreadable, each with a test of whether that still holds. */
+    public final Map<String, BooleanSupplier> corruptSegments = new TreeMap<>();
 
     /** Runs when the disk kills the process in the middle of a change. */
     public Runnable onKilledDuringChange = () -> {};

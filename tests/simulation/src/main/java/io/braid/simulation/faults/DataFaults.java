@@ -46,6 +46,7 @@ public final class DataFaults extends Actor implements Workload {
                     return unmount(machine, random);
                 }),
                 outages.lastToStop("late mount of the last in-sync replica", 3, this::unmount),
+                outages.lastToStop("corrupt the last in-sync replica", 3, this::corruptRecords),
                 outages.overlapping("corrupt cached records", 10, this::corruptRecords),
                 outages.overlapping("corrupt stored records", 4, (machine, random) -> {
                     shutDown(machine, random);
@@ -164,6 +165,9 @@ public final class DataFaults extends Actor implements Workload {
         world.log("corrupt " + file + ", LSNs "
                 + unreadable.values().stream().map(InspectedEntry::lsn).toList());
         cluster.recordsCorrupted = true;
+        if (!unreadable.isEmpty()) {
+            machine.corruptSegments.put(DiskFaults.shardOf(shard) + "/" + file.getFileName(), lasts);
+        }
         machine.corruptShards.add(DiskFaults.shardOf(shard));
         cluster.copies.onCorrupted(machine, DiskFaults.shardOf(shard), List.copyOf(unreadable.values()), lasts);
     }

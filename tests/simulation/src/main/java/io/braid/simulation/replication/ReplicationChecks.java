@@ -1,7 +1,10 @@
 package io.braid.simulation.replication;
 
 import io.braid.broker.shard.replica.ShardAssignment;
+import io.braid.image.ShardImage;
 import io.braid.log.SharedLog;
+import io.braid.log.copy.LogSnapshot;
+import io.braid.log.copy.SnapshotFile;
 import io.braid.log.files.LogFiles;
 import io.braid.log.inspect.InspectedEntry;
 import io.braid.log.table.PartitionTable;
@@ -119,6 +122,7 @@ public final class ReplicationChecks extends Actor implements Workload, Copies {
                     "only a faulty disk or store takes a shard offline",
                     () -> machine + ": " + call.argument(Exception.class));
         });
+        probes.around("broker.replication.SnapshotSource.opened", this::offerSnapshot);
         // A snapshot may copy corrupt files.
         probes.before("broker.shard.AssignedShards.replaceLog", (machine, call, result) -> {
             int shardId = call.argument(Integer.class);
@@ -126,6 +130,23 @@ public final class ReplicationChecks extends Actor implements Workload, Copies {
                 machine.corruptShards.add(shardId);
             }
         });
+    }
+
+    /** A copy may be corrupt only if it replaces nothing, and no other replica is in sync. The receiver's checksums reject later faults. */
+    private Object offerSnapshot(Probes.Call call) throws Throwable {
+        Machine machine = cluster.caller().orElseThrow();
+        ShardImage shard = call.argument(ShardImage.class);
+        Map<String, BooleanSupplier> before = Map.copyOf(machine.corruptSegments);
+        Object response = call.proceed();
+        boolean onlyChoice = shard.isr().size() <= 1 && Probes.read(call.arguments()[0], "emptyLog", Boolean.class);
+        for (SnapshotFile file : call.argument(LogSnapshot.class).manifest().files()) {
+            String name = shard.id() + "/" + file.name();
+            world.checkAlways(
+                    onlyChoice || !before.getOrDefault(name, () -> false).getAsBoolean(),
+                    "no replica copies a corrupt log",
+                    () -> machine + " offers " + name);
+        }
+        return response;
     }
 
     private static CommittedLog.Batch batchOf(Probes.Call call) {
