@@ -8,6 +8,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.SaslKeys;
 import io.braid.broker.http.MetricsLogin;
+import io.braid.broker.http.api.CrossSiteCheck;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.tls.CertificateFiles;
 import io.braid.broker.tls.ClusterTls;
@@ -80,7 +81,7 @@ record NodeSecurity(
                 streams.isPresent() ? of(streams.get(), files) : ListenerSecurity.NONE,
                 MetricsLogin.read(
                         config.get(NodeKeys.METRICS_PASSWORD_FILE),
-                        HttpInterface.names(config),
+                        new CrossSiteCheck(HttpInterface.names(config))::hostRejection,
                         isSecured(config),
                         random),
                 InitialUsers.read(config.get(SaslKeys.INITIAL_USERS), config.get(SaslKeys.INITIAL_USERS_INLINE)));

@@ -2,8 +2,6 @@ package io.braid.broker.http;
 
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TextFile;
-import io.braid.broker.http.api.CrossSiteCheck;
-import io.braid.broker.http.api.HttpError;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
@@ -15,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
@@ -24,7 +23,7 @@ import java.util.regex.Pattern;
  */
 public final class MetricsLogin {
     /** Requires no password, and hides no names. */
-    public static final MetricsLogin NONE = new MetricsLogin("", List.of(), "");
+    public static final MetricsLogin NONE = new MetricsLogin("", request -> Optional.empty(), "");
 
     private static final String USER = "metrics";
     private static final String BASIC = "Basic ";
@@ -40,11 +39,11 @@ public final class MetricsLogin {
             List.of("accept-language", "sec-fetch-site", "origin", "referer");
 
     private final byte[] credentials;
-    private final CrossSiteCheck sites;
+    private final Function<Request, Optional<Response>> hostCheck;
     private final String salt;
 
-    private MetricsLogin(String credentials, List<String> hostNames, String salt) {
-        this.sites = new CrossSiteCheck(hostNames);
+    private MetricsLogin(String credentials, Function<Request, Optional<Response>> hostCheck, String salt) {
+        this.hostCheck = hostCheck;
         this.salt = salt;
         this.credentials = Base64.getEncoder().encode(credentials.getBytes(StandardCharsets.UTF_8));
     }
@@ -53,13 +52,14 @@ public final class MetricsLogin {
      * Reads the password from a file.
      *
      * @param file empty to require no password
-     * @param hostNames the host names of this node
+     * @param hostCheck rejects a request whose host is not this node
      * @param secured whether scrapes without a password must not see the names of users, groups, topics and links
      */
-    public static MetricsLogin read(String file, List<String> hostNames, boolean secured, RandomGenerator random)
+    public static MetricsLogin read(
+            String file, Function<Request, Optional<Response>> hostCheck, boolean secured, RandomGenerator random)
             throws IOException {
         if (file.isEmpty()) {
-            return new MetricsLogin("", hostNames, secured ? Long.toHexString(random.nextLong()) : "");
+            return new MetricsLogin("", hostCheck, secured ? Long.toHexString(random.nextLong()) : "");
         }
         String password;
         try {
@@ -71,7 +71,7 @@ public final class MetricsLogin {
             throw new IOException("the password in " + file + " (" + NodeKeys.METRICS_PASSWORD_FILE.name()
                     + ") is too short; use at least " + MIN_PASSWORD_LENGTH + " random characters");
         }
-        return new MetricsLogin(USER + ":" + password, hostNames, "");
+        return new MetricsLogin(USER + ":" + password, hostCheck, "");
     }
 
     /** Replaces the names with pseudonyms if this node is secured and has no password, so that alerts still work. */
@@ -88,14 +88,9 @@ public final class MetricsLogin {
 
     /** Prevents DNS rebinding. Scrapers are exempt, because service discovery uses names that the node does not know. */
     private Optional<Response> hostRejection(Request request) {
-        try {
-            if (BROWSER_HEADERS.stream().anyMatch(name -> request.header(name).isPresent())) {
-                sites.checkHost(request);
-            }
-            return Optional.empty();
-        } catch (HttpError e) {
-            return Optional.of(e.toResponse());
-        }
+        return BROWSER_HEADERS.stream().anyMatch(name -> request.header(name).isPresent())
+                ? hostCheck.apply(request)
+                : Optional.empty();
     }
 
     /** Returns the response that rejects a scrape, or empty if the scrape may be served. */

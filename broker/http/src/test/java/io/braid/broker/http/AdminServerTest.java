@@ -3,6 +3,7 @@ package io.braid.broker.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.broker.http.api.CrossSiteCheck;
 import io.braid.broker.tls.CertificateAuthority.Identity;
 import io.braid.broker.tls.TestStores;
 import io.braid.protocol.network.ListenerSecurity;
@@ -76,7 +77,8 @@ class AdminServerTest {
                     NodeRuntime.SYSTEM,
                     ANY_PORT,
                     w -> w.write(metrics),
-                    MetricsLogin.read("", List.of("node.test"), secured, new Random(1)),
+                    MetricsLogin.read(
+                            "", new CrossSiteCheck(List.of("node.test"))::hostRejection, secured, new Random(1)),
                     Optional::empty,
                     Optional::empty,
                     ListenerSecurity.NONE)) {

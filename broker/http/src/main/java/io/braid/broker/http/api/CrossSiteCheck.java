@@ -2,11 +2,13 @@ package io.braid.broker.http.api;
 
 import io.braid.broker.http.RegistryProtocol;
 import io.braid.broker.http.Request;
+import io.braid.broker.http.Response;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.NetUtil;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -42,8 +44,17 @@ public final class CrossSiteCheck {
         checkMediaType(request);
     }
 
-    /** Throws an {@link HttpError} if the request names a host that is not this node. */
-    public void checkHost(Request request) {
+    /** Returns the response to a request that names a host other than this node. */
+    public Optional<Response> hostRejection(Request request) {
+        try {
+            checkHost(request);
+            return Optional.empty();
+        } catch (HttpError e) {
+            return Optional.of(e.toResponse());
+        }
+    }
+
+    void checkHost(Request request) {
         String host = request.header(HttpHeaderNames.HOST).orElse("");
         if (!host.isEmpty() && !isOurs(nameOf(host))) {
             throw forbidden("unknown Host " + host + ": this node accepts " + String.join(", ", known())

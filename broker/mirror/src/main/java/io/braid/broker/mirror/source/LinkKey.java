@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -32,7 +33,7 @@ public final class LinkKey {
     public static LinkKey of(NodeConfig config) throws IOException {
         Path own = config.quorum().directory().resolve(GENERATED);
         String name = config.get(LinkLoginKeys.SECRET_FILE);
-        Path file = name.isEmpty() ? own : Path.of(name);
+        Path file = name.isEmpty() ? own : own.getFileSystem().getPath(name);
         String secret = config.get(LinkLoginKeys.SECRET);
         return new LinkKey(
                 secret.isEmpty() && Files.exists(file) ? Files.readString(file).strip() : secret,
@@ -59,8 +60,10 @@ public final class LinkKey {
         random.nextBytes(bytes);
         String created = HexFormat.of().formatHex(bytes);
         try {
-            // Only the owner can read a temporary file.
-            Path temporary = Files.createTempFile(file.getParent(), GENERATED, ".tmp");
+            Path temporary = file.resolveSibling(GENERATED + ".tmp");
+            Files.deleteIfExists(temporary);
+            Files.createFile(
+                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
             Files.writeString(temporary, created, StandardOpenOption.SYNC);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
