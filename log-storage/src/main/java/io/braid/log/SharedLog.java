@@ -34,6 +34,7 @@ import io.braid.log.read.EntryView;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.PartitionViews;
+import io.braid.log.recovery.GapMarker;
 import io.braid.log.recovery.LogRecovery;
 import io.braid.log.recovery.LogTag;
 import io.braid.log.remote.RemoteWaits;
@@ -814,6 +815,7 @@ public final class SharedLog implements AutoCloseable {
                 if (replay.filter(repair -> canReplayTo(lost.orElseThrow().fromLsn()))
                         .isPresent()) {
                     replay.get().prepareReplay();
+                    GapMarker.remove(context.files().directory());
                 }
             }
         } finally {

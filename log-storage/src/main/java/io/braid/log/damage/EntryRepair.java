@@ -4,7 +4,6 @@ import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
-import io.braid.log.recovery.GapMarker;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.EpochTable;
 import java.io.IOException;
@@ -150,6 +149,5 @@ public final class EntryRepair {
         for (HolePatch patch : deferred) {
             patch.write(logTag);
         }
-        GapMarker.remove(files.directory());
     }
 }

@@ -10,7 +10,6 @@ import io.braid.log.disk.SegmentStore;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.files.LogContext;
 import io.braid.log.index.BatchLocation;
-import io.braid.log.recovery.HeldBatches;
 import io.braid.log.segment.Segment;
 import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
@@ -117,7 +116,7 @@ public final class LogDamage {
 
     /** Names the first corrupt files and offsets in one line, which is empty if the log is not damaged. */
     public String describe() {
-        return describe(HeldBatches::partition);
+        return describe(LogDamage::storedName);
     }
 
     /** Like {@link #describe()}, with other names for the partitions. */
@@ -136,6 +135,10 @@ public final class LogDamage {
             return file.reason();
         }
         return (file.batches().isEmpty() ? file.reason() + ", so " : "") + firstOf(affected, ", ") + " are corrupt";
+    }
+
+    private static String storedName(PartitionKey key) {
+        return key.topicId() + "-" + key.partition();
     }
 
     private static String firstOf(List<?> parts, String separator) {
@@ -198,7 +201,7 @@ public final class LogDamage {
                     segment.endLsn(),
                     segment.file().path(),
                     file.position(),
-                    describe(file, HeldBatches::partition));
+                    describe(file, LogDamage::storedName));
         }
     }
 
