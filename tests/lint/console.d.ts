@@ -329,6 +329,9 @@ declare namespace Api {
     topic?: string;
     prefix?: string;
     keys?: number;
+    erasedRecords?: number;
+    erasedRecordsAtLeast?: number;
+    unmatchedKeys?: number;
     user: string;
     requested: string;
     starts?: string;

@@ -34,9 +34,9 @@ export const Erase = component((/** @type {{ topic?: string, onClose: () => void
       keys: keys?.map((key) => (base64 ? { base64: key } : key)),
       deadline: deadline.trim() || undefined,
     };
-    /** @type {Api.Effect & { warnings: string[] }} */
+    /** @type {Api.Effect & { warnings: string[], matches?: string }} */
     const effect = await call('POST', url(['erasures'], { dryRun: true }), { body });
-    if (await confirmed('Erase permanently', target, effect, [effect.warnings.map((warning) => p({ class: 'notice' }, sentence(warning))), keys && KeyPreview(keys)])) {
+    if (await confirmed('Erase permanently', target, effect, [effect.warnings.map((warning) => p({ class: 'notice' }, sentence(warning))), effect.matches && p(effect.matches), keys && KeyPreview(keys)])) {
       /** @type {Api.Erasure} */
       const { erasure } = await call('POST', url(['erasures']), { body });
       replace(link(['erasures', erasure]));
@@ -53,7 +53,7 @@ export const Erase = component((/** @type {{ topic?: string, onClose: () => void
       label('Column', input({ name: 'column', placeholder: 'its header, if the keys are in a table', spellcheck: false })),
       Checkbox('Each line is exactly one key', 'exact'),
       Checkbox('Decode the keys from base64', 'base64'),
-      p({ class: 'hint' }, 'Enter keys as they are stored, not as the console decodes them. Binary keys, such as those with a schema, require base64.'),
+      p({ class: 'hint' }, "Keys also match in their encodings with the topic's key schema. Other binary keys require base64."),
     ],
     label('Deadline', input({ name: 'deadline', placeholder: "optional, such as 25d", spellcheck: false })),
   );

@@ -66,6 +66,9 @@ export const Receipt = component((/** @type {{ id: string }} */ { id }) => {
       p(
         { class: 'facts' },
         fact('State', State(one)),
+        one.erasedRecords !== undefined && fact('Erased records', String(one.erasedRecords)),
+        one.erasedRecordsAtLeast !== undefined && fact('Erased records', `at least ${one.erasedRecordsAtLeast}`),
+        one.unmatchedKeys !== undefined && fact('Keys without a record', String(one.unmatchedKeys)),
         fact('User', one.user),
         fact('Requested', utc(one.requested)),
         fact('Deadline', utc(one.deadline)),

@@ -55,6 +55,7 @@ public final class ErasureDecisions {
         records.addAll(MirrorDecisions.afterDeleting(Set.copyOf(doomed), image));
         if (doomed.size() < TOPICS_PER_COMMAND) {
             records.add(new MetadataRecord.ErasureChanged(advances ? started(next, index) : next));
+            command.extent().map(MetadataRecord.ErasureMeasured::new).ifPresent(records::add);
         }
         return Decision.done(records, doomed.size());
     }

@@ -203,6 +203,9 @@ public final class MetadataVersion {
     /** From this level on, an automatic unclean election needs the consent of all topics in its shard, instead of its pool. */
     public static final short UNCLEAN_TOPICS = 17;
 
+    /** From this level on, a receipt counts its records and waits for restored copies, and more such restores are kept. */
+    public static final short ERASURE_EXTENTS = 17;
+
     /** Brokers that support this level repair damaged logs from each other, even before the cluster has reached it. */
     public static final short REPAIR = 17;
 

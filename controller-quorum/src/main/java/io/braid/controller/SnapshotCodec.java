@@ -1,5 +1,6 @@
 package io.braid.controller;
 
+import io.braid.image.Erasure;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
 import io.braid.image.ImageBuilder;
@@ -190,7 +191,10 @@ public final class SnapshotCodec {
             image.delegationTokens().forEach(token -> record(new DelegationTokenChanged(token)));
             image.mirrorLinks().forEach(link -> record(new MetadataRecord.MirrorLinkChanged(link)));
             image.restores().all().forEach(restore -> record(new MetadataRecord.RestoreChanged(restore)));
-            image.erasures().all().forEach(erasure -> record(new MetadataRecord.ErasureChanged(erasure)));
+            for (Erasure erasure : image.erasures().all()) {
+                record(new MetadataRecord.ErasureChanged(erasure));
+                image.erasures().extent(erasure.id()).ifPresent(extent -> record(new MetadataRecord.ErasureMeasured(extent)));
+            }
             if (!image.erasures().standbys().isEmpty()) {
                 record(new MetadataRecord.StandbysChanged(image.erasures().standbys()));
             }

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
 /** The unfinished erasures, the latest receipts, and the standbys that erasures wait for. Immutable. */
 public final class Erasures {
     public static final Erasures NONE =
-            new Erasures(TrieMap.empty(), List.of(), new Totals(0, 0, 0, 0, Optional.empty()));
+            new Erasures(TrieMap.empty(), TrieMap.empty(), List.of(), new Totals(0, 0, 0, 0, Optional.empty()));
 
     private static final Comparator<Erasure> BY_AGE =
             Comparator.comparingLong(Erasure::requestedMs).thenComparingLong(Erasure::id);
@@ -44,12 +44,14 @@ public final class Erasures {
     }
 
     private final TrieMap<Uuid, Erasure> byId;
+    private final TrieMap<Uuid, ErasureExtent> extents;
     private final List<Standby> standbys;
     private final Totals totals;
 
     private volatile Lists lists;
 
-    private Erasures(TrieMap<Uuid, Erasure> byId, List<Standby> standbys, Totals totals) {
+    private Erasures(TrieMap<Uuid, Erasure> byId, TrieMap<Uuid, ErasureExtent> extents, List<Standby> standbys, Totals totals) {
+        this.extents = extents;
         this.byId = byId;
         this.standbys = standbys;
         this.totals = totals;
@@ -57,6 +59,10 @@ public final class Erasures {
 
     public Optional<Erasure> get(long id) {
         return Optional.ofNullable(byId.get(new Uuid(0, id)));
+    }
+
+    public Optional<ErasureExtent> extent(long id) {
+        return Optional.ofNullable(extents.get(new Uuid(0, id)));
     }
 
     /** Returns all erasures, oldest first. */
@@ -168,14 +174,19 @@ public final class Erasures {
 
     /** Sets an erasure, or removes it if it is null. */
     Erasures with(long id, Erasure erasure) {
-        return new Erasures(byId.with(new Uuid(0, id), erasure), standbys, totals.with(get(id).orElse(null), erasure));
+        Uuid key = new Uuid(0, id);
+        return new Erasures(byId.with(key, erasure), erasure == null ? extents.with(key, null) : extents, standbys, totals.with(byId.get(key), erasure));
+    }
+
+    Erasures with(ErasureExtent extent) {
+        return new Erasures(byId, extents.with(new Uuid(0, extent.id()), extent), standbys, totals);
     }
 
     Erasures with(List<Standby> now) {
-        return new Erasures(byId, List.copyOf(now), totals);
+        return new Erasures(byId, extents, List.copyOf(now), totals);
     }
 
     boolean sameAs(Erasures other) {
-        return byId.sameAs(other.byId) && standbys.equals(other.standbys);
+        return byId.sameAs(other.byId) && extents.sameAs(other.extents) && standbys.equals(other.standbys);
     }
 }

@@ -375,7 +375,7 @@ public final class ImageBuilder {
     }
 
     void putRestore(Restore restore) {
-        restores = restores.with(restore);
+        restores = restores.with(restore, metadataVersion);
     }
 
     void changeErasures(UnaryOperator<Erasures> change) {

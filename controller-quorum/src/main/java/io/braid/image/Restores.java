@@ -13,6 +13,11 @@ public final class Restores {
     /** Part of the metadata format, because all nodes must forget the same restores. */
     private static final int MAX_KEPT = 32;
 
+    /** From this metadata level on, restores to other names have a separate limit, because erasures must find their copies. */
+    private static final short COPIES_VERSION = 17;
+
+    private static final int MAX_KEPT_COPIES = 1000;
+
     private final List<Restore> all;
     private final List<Restore> running;
 
@@ -59,11 +64,15 @@ public final class Restores {
                                         && restore.created(topic));
     }
 
-    Restores with(Restore changed) {
+    Restores with(Restore changed, short metadataVersion) {
         List<Restore> next = new ArrayList<>(all);
         next.removeIf(restore -> restore.id() == changed.id());
-        if (next.size() >= MAX_KEPT) {
-            next.stream().filter(restore -> !restore.isRunning()).findFirst().ifPresent(next::remove);
+        boolean separate = metadataVersion >= COPIES_VERSION;
+        List<Restore> alike = next.stream()
+                .filter(restore -> !separate || restore.spec().renames() == changed.spec().renames())
+                .toList();
+        if (alike.size() >= (separate && changed.spec().renames() ? MAX_KEPT_COPIES : MAX_KEPT)) {
+            alike.stream().filter(restore -> !restore.isRunning()).findFirst().ifPresent(next::remove);
         }
         next.add(changed);
         return new Restores(next);

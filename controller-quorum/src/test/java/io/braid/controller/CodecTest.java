@@ -1,5 +1,6 @@
 package io.braid.controller;
 
+import io.braid.image.ErasureExtent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,6 +110,8 @@ class CodecTest {
                     + "0206" + ID_HEX + "01" + ID_HEX + "01010164" + ID_HEX + "010108" + STEPS_HEX;
     private static final MetadataRecord.ErasureProgressed REPORT = new MetadataRecord.ErasureProgressed(7, STEPS, true);
     private static final String REPORT_HEX = "0000000000000007" + STEPS_HEX + "01";
+    private static final ErasureExtent EXTENT = new ErasureExtent(7, 3, true, 2, List.of(8L));
+    private static final String EXTENT_HEX = "0000000000000007" + "030102" + "010000000000000008";
     private static final Standby STANDBY = new Standby(ID, "s", List.of(TopicScope.prefix("a")));
     private static final String STANDBY_HEX = ID_HEX + "0173" + "01016101";
 
@@ -169,6 +172,7 @@ class CodecTest {
                 Arguments.of(new MetadataRecord.RestoreChanged(RESTORE), "1b00" + RESTORE_HEX + "00"),
                 Arguments.of(new MetadataRecord.ErasureChanged(ERASURE), "1e00" + ERASURE_HEX + "00"),
                 Arguments.of(REPORT, "1f00" + REPORT_HEX + "00"),
+                Arguments.of(new MetadataRecord.ErasureMeasured(EXTENT), "2200" + EXTENT_HEX + "00"),
                 Arguments.of(new MetadataRecord.ErasureRemoved(7), "2000000000000000000700"),
                 Arguments.of(new MetadataRecord.StandbysChanged(List.of(STANDBY)), "210001" + STANDBY_HEX + "00"),
                 restoreIn(Restore.Phase.DONE, "02"),
@@ -336,6 +340,9 @@ class CodecTest {
                 Arguments.of(
                         new Command.AlterErasure(ERASURE, Optional.of(Erasure.State.CANCELED)),
                         "2000" + ERASURE_HEX + "010400"),
+                Arguments.of(
+                        new Command.AlterErasure(ERASURE, Optional.empty(), Optional.of(EXTENT)),
+                        "2001" + ERASURE_HEX + "0001" + EXTENT_HEX + "00"),
                 Arguments.of(
                         new Command.ReportErasures(Erasure.State.WAITING, List.of(REPORT)),
                         "21000001" + REPORT_HEX + "00"),

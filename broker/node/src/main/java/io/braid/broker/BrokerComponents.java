@@ -300,6 +300,8 @@ record BrokerComponents(
                 new ErasureNode(
                         node.config(), node.metadata(), archive.fenced().map(store -> store), mirroring::ranges),
                 local,
+                node.shards(),
+                node.schemas().parsed(),
                 node.peers(),
                 node.authorizer(),
                 node.pools().background()));

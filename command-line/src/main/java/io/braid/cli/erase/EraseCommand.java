@@ -1,5 +1,6 @@
 package io.braid.cli.erase;
 
+import java.util.Optional;
 import io.braid.broker.config.Quantities;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
@@ -75,19 +76,21 @@ public final class EraseCommand extends ReceiptCommand {
     protected void run(OperatorClient client) {
         EraseResponse plan = client.send(request(true), EraseResponse.class);
         plan.warnings().forEach(warning -> console.error("warning: " + warning));
+        Optional<String> matches = Receipts.matches(plan, keys);
         if (dryRun.isSet()) {
-            print(Receipts.preview(plan), "This " + Receipts.effect(plan) + firstKeys() + ".");
+            print(Receipts.preview(plan, keys), "This " + Receipts.effect(plan) + firstKeys() + "." + matches.map(text -> " " + text).orElse(""));
             return;
         }
         if (!confirmation.isGiven() && !confirmation.isNeeded()) {
             throw CliException.usage("this " + Receipts.effect(plan) + "; pass --yes to confirm");
         }
+        matches.filter(any -> !confirmation.isGiven()).ifPresent(console::error);
         confirmation.require(console, Receipts.effect(plan) + firstKeys());
         EraseResponse started = client.sendOnce(request(false), EraseResponse.class, TIMEOUT);
         started.warnings().stream()
                 .filter(warning -> !plan.warnings().contains(warning))
                 .forEach(warning -> console.error("warning: " + warning));
-        show(client, started.receipt().orElseThrow());
+        show(client, started.receipt().orElseThrow(), started.extent());
     }
 
     /** Lets a person check how the file was read. The output of a script with --yes has no keys. */

@@ -58,13 +58,14 @@ public final class ErasuresCommand extends ReceiptCommand {
         if (id.isEmpty()) {
             list(client);
         } else {
-            show(client, fetch(client, id));
+            ErasuresResponse found = fetch(client, id);
+            show(client, found.receipts().get(0), found.extents().stream().findFirst());
         }
     }
 
     private void list(OperatorClient client) {
         long nowMs = System.currentTimeMillis();
-        int count = client.forEachErasure(PAGE, erasure -> printRow(fields(erasure, nowMs)));
+        int count = client.forEachErasure(PAGE, (erasure, extent) -> printRow(fields(erasure, extent, nowMs)));
         if (count == 0 && !json()) {
             console.line("no erasures");
         }

@@ -1,5 +1,7 @@
 package io.braid.cli.erase;
 
+import java.util.Optional;
+import io.braid.image.ErasureExtent;
 import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.Receipts;
@@ -19,13 +21,11 @@ abstract class ReceiptCommand extends OperatorCommand {
             description = "Wait until the erasure has ended or is overdue. Exits with 1 unless it is complete.")
     boolean waits;
 
-    static Erasure fetch(OperatorClient client, String id) {
-        return client.send(new ListErasuresRequest(id, "", 1), ErasuresResponse.class)
-                .receipts()
-                .get(0);
+    static ErasuresResponse fetch(OperatorClient client, String id) {
+        return client.send(new ListErasuresRequest(id, "", 1), ErasuresResponse.class);
     }
 
-    void show(OperatorClient client, Erasure known) {
+    void show(OperatorClient client, Erasure known, Optional<ErasureExtent> extent) {
         Erasure erasure = known;
         String id = known.request().name();
         if (waits && !known.isFinished()) {
@@ -33,10 +33,10 @@ abstract class ReceiptCommand extends OperatorCommand {
         }
         while (waits && !erasure.isFinished() && !Receipts.isOverdue(erasure, System.currentTimeMillis())) {
             KafkaFutures.pause(POLL_MS);
-            erasure = fetch(client, id);
+            erasure = fetch(client, id).receipts().get(0);
         }
         long nowMs = System.currentTimeMillis();
-        print(fields(erasure, nowMs));
+        print(fields(erasure, extent, nowMs));
         if (!json()) {
             erasure.steps()
                     .forEach(step -> console.line("  " + step.location() + ": " + Receipts.state(step)
@@ -47,7 +47,7 @@ abstract class ReceiptCommand extends OperatorCommand {
         failUnless(!waits || Receipts.state(erasure, nowMs).equals("complete"));
     }
 
-    Fields fields(Erasure erasure, long nowMs) {
-        return json() ? Receipts.fields(erasure, nowMs) : Receipts.summary(erasure, nowMs);
+    Fields fields(Erasure erasure, Optional<ErasureExtent> extent, long nowMs) {
+        return json() ? Receipts.fields(erasure, extent, nowMs) : Receipts.summary(erasure, extent, nowMs);
     }
 }

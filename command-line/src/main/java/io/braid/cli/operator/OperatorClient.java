@@ -1,5 +1,8 @@
 package io.braid.cli.operator;
 
+import java.util.Optional;
+import io.braid.image.ErasureExtent;
+import java.util.function.BiConsumer;
 import io.braid.broker.config.HostPort;
 import io.braid.broker.link.MirrorStatus;
 import io.braid.broker.operations.QuorumState;
@@ -248,12 +251,12 @@ public final class OperatorClient implements AutoCloseable {
     }
 
     /** Passes the receipts of all erasures to {@code each}, newest first, and returns their number. */
-    public int forEachErasure(int pageSize, Consumer<Erasure> each) {
+    public int forEachErasure(int pageSize, BiConsumer<Erasure, Optional<ErasureExtent>> each) {
         int count = 0;
         String after = "";
         do {
             ErasuresResponse page = send(new ListErasuresRequest("", after, pageSize), ErasuresResponse.class);
-            page.receipts().forEach(each);
+            page.receipts().forEach(receipt -> each.accept(receipt, page.extentOf(receipt)));
             count += page.receipts().size();
             after = page.next();
         } while (!after.isEmpty());

@@ -141,6 +141,33 @@ class ErasureCommandsTest {
     }
 
     @Test
+    void restoredCopiesAreErasedWithTheirOriginal() throws Exception {
+        try (TestNode node = startWithStore("node")) {
+            write(node, "orders", KEY + "=" + SECRET, "other=kept");
+            write(node, "user.1", "k=" + SECRET);
+            braid(node, "storage upload");
+            WAIT.untilAsserted(() -> braid(node, "backup hold audit " + BackupSupport.create(node)));
+            braid(node, "topics restore orders --to old");
+            braid(node, "topics restore --prefix user. --to former.");
+            braid(node, "backup release audit");
+            write(node, "old", "other=later");
+
+            assertThat(braid(node, "erase orders --dry-run --key typo --key " + KEY))
+                    .contains("its restored copies in old", "found 1 record", "none for \"typo\"");
+            assertThat(failure("erase orders --yes --bootstrap " + node.bootstrap())).contains("old also has other records");
+            String ofKey = erase(node, "orders --key " + KEY + NOW);
+            String ofTopic = erase(node, "user.1" + NOW);
+
+            assertThat(read(node, "old", 0)).isEqualTo(Map.of(1L, "kept", 2L, "later"));
+            assertThat(braid(node, "topics list")).doesNotContain("former.1");
+            for (String id : List.of(ofKey, ofTopic)) {
+                awaitReceipt(node, id, "erased-records=1", "restored copy ", "replicas: complete");
+            }
+        }
+        assertNoSecretIn("node");
+    }
+
+    @Test
     void standbyWaitsCanCancelAndSparesItsOwnAndLaterTopics() throws Exception {
         try (TestNode east = start("east");
                 TestNode west = start("west")) {
@@ -193,6 +220,7 @@ class ErasureCommandsTest {
             reject(node, "b", "dlq.a", 3);
 
             erase(node, "jobs --yes --key " + KEY);
+            assertThat(read(node, "dlq.a", 0).values()).containsExactlyInAnyOrder("kept", SECRET); // the other is of user.1
             reject(node, "c", "jobs", 1);
             awaitReceipt(node, erase(node, "user.1" + NOW), "state=complete", "dead letters: complete");
 
@@ -210,7 +238,7 @@ class ErasureCommandsTest {
             braid(node, "topics create t --partitions 1");
             assertThat(CommandLineRun.of("erase", "t", "-k", "0", "--dry-run", "--bootstrap", node.bootstrap())
                             .err())
-                    .isEmpty();
+                    .doesNotContain("log.rewrite.bytes.per.second");
             for (int i = 0; i < 1000; i++) {
                 var unused =
                         producer.send(new ProducerRecord<>("t", new byte[] {(byte) ('0' + i % 2)}, new byte[60_000]));

@@ -1,5 +1,13 @@
 package io.braid.broker.operator;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.List;
+import io.braid.protocol.text.KeyText;
+import io.braid.image.ErasureExtent;
+import java.util.stream.Collectors;
+import java.util.Base64;
+import java.util.Arrays;
 import io.braid.image.Erasure;
 import io.braid.image.ErasureStep;
 import io.braid.image.Erasures;
@@ -13,6 +21,8 @@ public final class Receipts {
     public static final String OUT_OF_REACH =
             "bucket versions, disk snapshots, freed disk blocks, the disks of removed brokers, copies in other topics or"
                     + " systems, standbys and second stores that are not listed, and topic names in logs and metadata";
+
+    private static final int SHOWN_KEYS = 10;
 
     private Receipts() {}
 
@@ -37,7 +47,7 @@ public final class Receipts {
     }
 
     /** Returns a receipt without its locations. */
-    public static Fields summary(Erasure erasure, long nowMs) {
+    public static Fields summary(Erasure erasure, Optional<ErasureExtent> extent, long nowMs) {
         Erasure.Request request = erasure.request();
         long endedMs =
                 erasure.steps().stream().mapToLong(ErasureStep::endedMs).max().orElse(0);
@@ -47,6 +57,8 @@ public final class Receipts {
                         request.scope().prefixed() ? "prefix" : "topic",
                         request.scope().name())
                 .withIf(!erasure.erasesTopics(), "keys", request.keyCount())
+                .withAll(extent.map(found -> counts("erasedRecords", found)
+                        .withIf(found.unmatchedKeys() > 0, "unmatchedKeys", found.unmatchedKeys())).orElseGet(Fields::new))
                 .with("user", request.user())
                 .with("requested", time(request.requestedMs()))
                 .withIf(
@@ -59,8 +71,13 @@ public final class Receipts {
                 .withIf(Erasures.isRevived(erasure), "restored", true);
     }
 
-    public static Fields fields(Erasure erasure, long nowMs) {
-        return summary(erasure, nowMs)
+    /** A lower bound has another name, so that no program mistakes it for the number. */
+    private static Fields counts(String name, ErasureExtent extent) {
+        return Fields.of(extent.exact() ? name : name + "AtLeast", extent.records());
+    }
+
+    public static Fields fields(Erasure erasure, Optional<ErasureExtent> extent, long nowMs) {
+        return summary(erasure, extent, nowMs)
                 .with(
                         "locations",
                         erasure.steps().stream().map(Receipts::fields).toList())
@@ -81,16 +98,41 @@ public final class Receipts {
         String extent = request.keyCount() > 0
                 ? "searching " + records
                 : request.scope().prefixed() ? count(plan.topics(), "topic") + " with " + records : records;
-        return "erases " + request.describe() + " (" + extent + ") from this cluster, its backups and its standbys by "
+        String copies = plan.copies().isEmpty() ? "" : " and its restored copies in " + String.join(", ", plan.copies());
+        return "erases " + request.describe() + " (" + extent + ")" + copies + " from this cluster, its backups and its standbys by "
                 + time(request.deadlineMs()) + ", and cannot be undone";
     }
 
-    public static Fields preview(EraseResponse plan) {
+    /** Describes the records that a request's keys match, in sentences that name the first keys without a record. */
+    public static Optional<String> matches(EraseResponse plan, List<byte[]> keys) {
+        return plan.extent().filter(any -> !keys.isEmpty()).map(extent -> {
+            String found = extent.exact()
+                    ? "The search found " + count(extent.records(), "record") + "."
+                    : "The search covered only part of the topic, and found " + count(extent.records(), "record") + ".";
+            int more = plan.unmatched().size() - SHOWN_KEYS;
+            return plan.unmatched().isEmpty()
+                    ? found
+                    : found + " It found none for "
+                            + plan.unmatched().stream().limit(SHOWN_KEYS).map(keys::get).map(KeyText::quote).collect(Collectors.joining(", "))
+                            + (more > 0 ? " and " + count(more, "more key") : "") + ".";
+        });
+    }
+
+    public static Fields preview(EraseResponse plan, List<byte[]> keys) {
         return Fields.of("topics", plan.topics())
                 .withKnown("records", plan.records())
+                .withAll(plan.extent().filter(any -> !keys.isEmpty()).map(extent -> counts("matchingRecords", extent)
+                        .with("unmatchedKeys", plan.unmatched().stream().map(keys::get).map(Receipts::asInRequest).toList())
+                        .with("matches", matches(plan, keys).orElseThrow())).orElseGet(Fields::new))
+                .withIf(!plan.copies().isEmpty(), "copies", plan.copies())
                 .with("destructive", true)
                 .with("text", effect(plan))
                 .with("warnings", plan.warnings());
+    }
+
+    private static Object asInRequest(byte[] key) {
+        String text = new String(key, StandardCharsets.UTF_8);
+        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key) ? text : Fields.of("base64", Base64.getEncoder().encodeToString(key));
     }
 
     private static String count(long number, String noun) {

@@ -256,7 +256,7 @@ final class ClusterReader implements AutoCloseable {
     private List<Erasure.Request> listErasures() {
         try (OperatorClient client = new OperatorClient(options.brokers(), REQUEST_TIMEOUT, options.security())) {
             List<Erasure.Request> erasures = new ArrayList<>();
-            client.forEachErasure(RECEIPTS_PER_PAGE, receipt -> erasures.add(receipt.request()));
+            client.forEachErasure(RECEIPTS_PER_PAGE, (receipt, extent) -> erasures.add(receipt.request()));
             return erasures;
         }
     }

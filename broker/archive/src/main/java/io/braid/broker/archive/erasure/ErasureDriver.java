@@ -170,15 +170,7 @@ final class ErasureDriver {
         }
         try {
             List<ErasureTarget> letters = new Boundaries(node).deadLetters();
-            for (Erasure erasure : ready) {
-                Stream<ErasureTarget> added = letters.stream()
-                        .filter(target -> erasure.target(target.topicId()).isEmpty());
-                node.replace(
-                        erasure,
-                        erasure.with(
-                                Erasure.State.RUNNING,
-                                Stream.concat(erasure.targets().stream(), added).toList()));
-            }
+            ready.forEach(erasure -> node.run(erasure, letters));
         } catch (ApiException e) {
             reportObstacle(ready, ReceiptRules.DEAD_LETTERS, e.getMessage());
         }

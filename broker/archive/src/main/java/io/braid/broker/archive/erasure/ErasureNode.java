@@ -1,5 +1,7 @@
 package io.braid.broker.archive.erasure;
 
+import java.util.stream.Stream;
+import io.braid.image.ErasureTarget;
 import io.braid.broker.archive.point.ErasureLedger;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.handler.MetadataSource;
@@ -77,6 +79,12 @@ public record ErasureNode(
 
     Erasure replace(Erasure old, Erasure next) {
         return apply(new Command.AlterErasure(next, Optional.of(old.state())), metadata::submit);
+    }
+
+    /** Completes the targets of a starting erasure. */
+    Erasure run(Erasure starting, List<ErasureTarget> letters) {
+        Stream<ErasureTarget> added = letters.stream().filter(target -> starting.target(target.topicId()).isEmpty());
+        return replace(starting, starting.with(Erasure.State.RUNNING, Stream.concat(starting.targets().stream(), added).toList()));
     }
 
     void report(Erasure.State state, List<ErasureProgressed> reports) {

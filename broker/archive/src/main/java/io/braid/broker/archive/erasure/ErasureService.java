@@ -1,5 +1,8 @@
 package io.braid.broker.archive.erasure;
 
+import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.schema.registry.ParsedSchemas;
+import io.braid.broker.peer.MatchKeysRequest;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.archive.OperatorHandler;
 import io.braid.broker.component.Component;
@@ -34,18 +37,22 @@ import java.util.function.Predicate;
 public final class ErasureService implements Component {
     private static final long TICK_MS = 250;
     private static final int MAX_WAITING_REQUESTS = 128;
+    private static final int MAX_WAITING_SEARCHES = 8;
 
     private final ErasureNode node;
     private final Authorizer authorizer;
     private final Executor background;
     private final BrokerChecks checks;
+    private final KeySearches searches;
+    private final ParsedSchemas schemas;
     private final ErasureDriver driver;
+    private final ExecutorService searchThread;
     private final ExecutorService requestThread;
     private final ExecutorService driverThread;
     private final AtomicBoolean driving = new AtomicBoolean();
 
     public ErasureService(
-            ErasureNode node, LocalErasures local, PeerCalls peers, Authorizer authorizer, Executor background) {
+            ErasureNode node, LocalErasures local, ShardAccess shards, ParsedSchemas schemas, PeerCalls peers, Authorizer authorizer, Executor background) {
         this.node = node;
         this.authorizer = authorizer;
         this.background = background;
@@ -55,6 +62,9 @@ public final class ErasureService implements Component {
         this.requestThread =
                 runtime.pool("braid-erasure-request", 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_REQUESTS));
         this.driverThread = runtime.pool("braid-erasure-driver", 1, 60, new ArrayBlockingQueue<>(1));
+        this.searchThread = runtime.pool("braid-erasure-search", 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_SEARCHES));
+        this.searches = new KeySearches(node, shards, peers, searchThread);
+        this.schemas = schemas;
     }
 
     @Override
@@ -65,7 +75,7 @@ public final class ErasureService implements Component {
                 new OperatorHandler<EraseRequest, EraseResponse>(
                         "erasure",
                         requestThread,
-                        (caller, request) -> new NewErasure(node, checks, authorizer, caller, request).run(),
+                        (caller, request) -> new NewErasure(node, checks, searches, schemas, authorizer, caller, request).run(),
                         (api, error, message) -> new EraseResponse(error, message)));
         table.vendor(
                 OperatorApis.api(OperatorApis.LIST_ERASURES),
@@ -79,6 +89,7 @@ public final class ErasureService implements Component {
     @Override
     public void addTo(PeerHandlers handlers) {
         handlers.respond(ReplicationApis.CHECK_ERASURES, CheckErasuresRequest.class, checks::serve);
+        handlers.respond(ReplicationApis.MATCH_KEYS, MatchKeysRequest.class, searches::serve);
     }
 
     @Override
@@ -125,6 +136,7 @@ public final class ErasureService implements Component {
     @Override
     public void close() {
         requestThread.shutdown();
+        searchThread.shutdown();
         Shutdown.drain(driverThread, 1);
     }
 }

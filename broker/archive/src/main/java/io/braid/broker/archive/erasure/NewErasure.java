@@ -1,5 +1,14 @@
 package io.braid.broker.archive.erasure;
 
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.nio.charset.StandardCharsets;
+import io.braid.broker.schema.registry.ParsedSchemas;
+import io.braid.broker.peer.MatchKeysResponse;
+import org.apache.kafka.common.errors.InvalidUpdateVersionException;
+import java.util.HexFormat;
+import io.braid.image.ErasureExtent;
+import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RemoteStorageSettings;
@@ -38,11 +47,21 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Validates, previews and starts the erasure of one request. Blocks, and throws an {@link ApiException}. */
-record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, Caller caller, EraseRequest request) {
+record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, ParsedSchemas schemas, Authorizer authorizer, Caller caller, EraseRequest request) {
     private static final int MAX_COUNTED_PARTITIONS = 10_000;
     private static final long LEADER_WAIT_MS = 5_000;
+    /** Limits the search for the keys, which delays the erasure and all later requests. */
+    private static final long SEARCH_MS = 5_000;
+
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
     private static final long MAX_WITHIN_MS = Duration.ofDays(3650).toMillis();
+
+    /**
+     * The erasure of the request's scope, or of one of its restored copies.
+     *
+     * @param records the number of offsets in the affected partitions, or -1
+     */
+    private record Plan(Erasure erasure, int topics, long records, MatchKeysResponse matches) {}
 
     static boolean mayErase(Authorizer authorizer, Caller caller, TopicScope scope) {
         return authorizer.quietly().allowsOnCluster(caller, AclOperation.DELETE)
@@ -56,32 +75,134 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
         validate();
         node.catchUp();
         ClusterImage image = node.image();
-        Optional<Erasure> earlier = image.erasures().get(request.id()).filter(this::isRepeated);
+        KeyForms keys = KeyForms.of(request.keys(), request.name(), image, schemas);
+        Optional<Erasure> earlier = image.erasures().get(request.id()).filter(known -> isRepeated(known, keys));
         if (earlier.isPresent()) {
-            return new EraseResponse(earlier.map(Erasure::receipt), 0, -1, List.of());
+            Optional<ErasureExtent> extent = image.erasures().extent(request.id());
+            if (!request.validateOnly()) {
+                awaitHidden(extent.map(ErasureExtent::copies).orElse(List.of()));
+            }
+            return new EraseResponse(earlier.map(Erasure::receipt), 0, -1, List.of(), extent, List.of(), List.of());
         }
-        List<TopicImage> topics = image.topicsAfter(request.scope(), "");
+
+        Uuid salt = image.erasures().salt().orElseGet(node.metadata().runtime()::randomUuid);
+        ErasedKeys hashes = request.keys().isEmpty() ? ErasedKeys.NONE : ErasedKeys.of(salt, keys.all());
+        long searchEndMs = node.metadata().runtime().monotonicMs() + SEARCH_MS;
+        Plan own = plan(request.scope(), keys, hashes, searchEndMs);
+        List<Plan> copies = new ArrayList<>();
+        for (TopicScope copy : RestoredCopies.of(request.scope(), image)) {
+            requireErasable(copy, image);
+            copies.add(plan(copy, keys, hashes, searchEndMs));
+        }
+
+        List<Long> copyIds = copies.stream().map(copy -> copy.erasure().id()).toList();
+        ErasureExtent extent = extent(own, keys, copyIds);
+        List<String> warnings = warnings(own.topics(), extent);
+        if (!request.validateOnly()) {
+            copies.stream()
+                    .filter(copy -> image.erasures().get(copy.erasure().id()).isEmpty())
+                    .forEach(copy -> start(copy.erasure(), extent(copy, keys, List.of()), warnings));
+            start(own.erasure(), extent, warnings);
+            awaitHidden(copyIds);
+        }
+        return new EraseResponse(
+                Optional.of(node.image().erasures().get(request.id()).filter(any -> !request.validateOnly()).orElse(own.erasure()).receipt()),
+                own.topics(),
+                own.records(),
+                warnings.stream().distinct().toList(),
+                Optional.of(extent),
+                keys.unmatched(own.matches().matched()),
+                copies.stream().map(copy -> copy.erasure().scope()).map(scope -> scope.name() + (scope.prefixed() ? "*" : "")).toList());
+    }
+
+    private Plan plan(TopicScope scope, KeyForms keys, ErasedKeys hashes, long searchEndMs) {
+        ClusterImage image = node.image();
+        List<TopicImage> topics = image.topicsAfter(scope, "");
         long nowMs = node.nowMs();
         List<ErasureTarget> targets = List.of();
         long records;
         if (request.keys().isEmpty() || topics.isEmpty()) {
-            records = request.validateOnly() ? countRecords(topics) : -1;
+            records = countRecords(topics);
         } else {
-            Map<Partition, Range> ranges = awaitRanges(Boundaries.partitions(topics.get(0), request.keys()));
+            Map<Partition, Range> ranges = awaitRanges(Boundaries.partitions(topics.get(0), keys.all()));
             targets = List.of(Boundaries.target(ErasureTarget.Kind.KEYS, topics.get(0), ranges));
             records = sum(ranges);
         }
-        Erasure erasure = create(image, nowMs, targets);
+
+        // A repeated request must give a copy the same id.
+        long id = scope.equals(request.scope())
+                ? request.id()
+                : ErasedKeys.hash(new Uuid(0, request.id()), StandardCharsets.UTF_8.encode(scope.describe())).getMostSignificantBits();
+        Erasure erasure = new Erasure(
+                new Erasure.Request(
+                        id, scope, keys.distinct().size(), caller.principal().toString(), nowMs, nowMs + Math.min(MAX_WITHIN_MS, withinMs())),
+                Erasure.Origin.LOCAL,
+                ErasureTarget.deadLetterTopics(image).isEmpty() ? Erasure.State.RUNNING : Erasure.State.STARTING,
+                0,
+                hashes,
+                targets,
+                List.of());
         ErasureDecisions.checkStart(erasure, image).ifPresent(problem -> {
             throw Errors.POLICY_VIOLATION.exception(problem);
         });
-        int count = (int) topics.stream().filter(erasure::covers).count();
-        List<String> warnings = warnings(image, count);
-        return new EraseResponse(
-                Optional.of((request.validateOnly() ? erasure : start(erasure, warnings)).receipt()),
-                count,
-                records,
-                warnings);
+
+        MatchKeysResponse matches = targets.isEmpty()
+                ? new MatchKeysResponse(records >= 0, Math.max(0, records), List.of())
+                : searches.count(topics.get(0), targets.get(0), keys.all(), searchEndMs - node.metadata().runtime().monotonicMs());
+        return new Plan(erasure, (int) topics.stream().filter(erasure::covers).count(), records, matches);
+    }
+
+    private static ErasureExtent extent(Plan plan, KeyForms keys, List<Long> copies) {
+        MatchKeysResponse matches = plan.matches();
+        return new ErasureExtent(plan.erasure().id(), matches.records(), matches.exact(), keys.unmatched(matches.matched()).size(), copies);
+    }
+
+    /** An application may have switched to a copy, so only a request that names it deletes records that no restore wrote. */
+    private void requireErasable(TopicScope copy, ClusterImage image) {
+        String reason = "a restore has copied " + request.scope().describe() + " to " + copy.describe();
+        if (!mayErase(authorizer, caller, copy)) {
+            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception(reason + ", so erasing also requires DELETE there");
+        }
+        if (request.keys().isEmpty()) {
+            for (TopicImage topic : image.topicsAfter(copy, "")) {
+                if (!RestoredCopies.isRestored(topic, image) || hasOwnRecords(topic)) {
+                    throw Errors.POLICY_VIOLATION.exception(reason + ", but " + topic.name()
+                            + " also has other records; erase the copy first, or only delete the original");
+                }
+            }
+        }
+    }
+
+    private boolean hasOwnRecords(TopicImage copy) {
+        return copy.storesUserRecords()
+                && awaitRanges(Boundaries.partitions(copy, List.of())).values().stream()
+                        .anyMatch(range -> range.highWatermark() > Math.max(range.copiedEnd(), range.logStartOffset()));
+    }
+
+    /** Returns once no broker serves the records of this erasure and its copies, or their dead letters. */
+    private void awaitHidden(List<Long> copies) {
+        try {
+            Supplier<List<Erasure>> starting = () -> Stream.concat(copies.stream(), Stream.of(request.id()))
+                    .flatMap(id -> node.image().erasures().get(id).stream())
+                    .filter(erasure -> erasure.state() == Erasure.State.STARTING)
+                    .toList();
+            boolean hasLetters = !starting.get().isEmpty();
+            if (searches.awaitBrokers() && hasLetters) {
+                List<ErasureTarget> letters = new Boundaries(node).deadLetters();
+                for (Erasure erasure : starting.get()) {
+                    try {
+                        node.run(erasure, letters);
+                    } catch (InvalidUpdateVersionException e) {
+                        node.catchUp(); // The driver was faster.
+                    }
+                }
+                var unused = searches.awaitBrokers();
+            }
+        } catch (ApiException e) {
+            throw new BrokerNotAvailableException("erasure " + HexFormat.of().toHexDigits(request.id())
+                    + " has started and continues, but readers may still receive its records, because " + e.getMessage()
+                    + "; repeat the request to confirm that they no longer do");
+        }
     }
 
     /** Outlasts an election, and the opening of a new topic's shard. */
@@ -100,11 +221,11 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
         }
     }
 
-    private boolean isRepeated(Erasure earlier) {
+    private boolean isRepeated(Erasure earlier, KeyForms keys) {
         return earlier.scope().equals(request.scope())
                 && (earlier.isFinished()
                         ? earlier.erasesTopics() == request.keys().isEmpty()
-                        : earlier.keys().equals(ErasedKeys.of(earlier.keys().salt(), request.keys())));
+                        : earlier.keys().equals(ErasedKeys.of(earlier.keys().salt(), keys.all())));
     }
 
     private long withinMs() {
@@ -195,36 +316,17 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
                 .sum();
     }
 
-    private Erasure create(ClusterImage image, long nowMs, List<ErasureTarget> targets) {
-        Uuid salt = image.erasures().salt().orElseGet(node.metadata().runtime()::randomUuid);
-        ErasedKeys keys = request.keys().isEmpty() ? ErasedKeys.NONE : ErasedKeys.of(salt, request.keys());
-        return new Erasure(
-                new Erasure.Request(
-                        request.id(),
-                        request.scope(),
-                        keys.hashes().size(),
-                        caller.principal().toString(),
-                        nowMs,
-                        nowMs + Math.min(MAX_WITHIN_MS, withinMs())),
-                Erasure.Origin.LOCAL,
-                ErasureTarget.deadLetterTopics(image).isEmpty() ? Erasure.State.RUNNING : Erasure.State.STARTING,
-                0,
-                keys,
-                targets,
-                List.of());
-    }
-
-    private List<String> warnings(ClusterImage image, int topics) {
+    private List<String> warnings(int topics, ErasureExtent extent) {
         List<String> warnings = new ArrayList<>();
         if (topics == 0) {
             warnings.add("no topic has the " + (request.prefixed() ? "prefix " : "name ") + request.name()
                     + ", so the erasure covers only deleted topics; check the spelling");
         }
-        if (image.schemas().subject(request.name() + "-key").isPresent()
-                && request.keys().stream().anyMatch(key -> key.length == 0 || key[0] != 0)) {
-            warnings.add(
-                    "the topic's keys have a schema, and only identical bytes match; pass the encoded keys in base64, once for each schema id");
+        if (topics > 0 && extent.unmatchedKeys() > 0) {
+            warnings.add("keys without a record" + (extent.exact() ? ": " : " in the searched part of the topic: ")
+                    + extent.unmatchedKeys() + "; keys match byte for byte, so compare those that a dry run names with the stored ones");
         }
+
         RemoteStorageSettings storage = node.config().remoteStorage();
         long keptMs = (storage.backupIntervalMs() < 0 ? 0 : storage.backupRetentionMs()) + storage.deleteGraceMs();
         if (node.store().isPresent() && withinMs() < keptMs) {
@@ -237,20 +339,12 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
                     "broker " + node.id()
                             + " may be unable to search and rewrite its logs in time; choose a later deadline, or raise log.rewrite.bytes.per.second");
         }
-        for (Restore restore : image.restores().all()) {
-            RestoreSpec spec = restore.spec();
-            if (spec.renames()
-                    && spec.scope().overlaps(request.scope())
-                    && !request.scope().contains(spec.targetScope())
-                    && !image.topicsAfter(spec.targetScope(), "").isEmpty()) {
-                warnings.add("restore " + restore.name() + " has copied records to another name; erase that copy too");
-            }
-        }
         return warnings;
     }
 
-    private Erasure start(Erasure erasure, List<String> warnings) {
-        Erasure started = node.apply(new Command.AlterErasure(erasure, Optional.empty()), command -> node.metadata()
+    private void start(Erasure erasure, ErasureExtent extent, List<String> warnings) {
+        Optional<ErasureExtent> stored = Optional.of(extent).filter(any -> node.image().metadataVersion() >= MetadataVersion.ERASURE_EXTENTS);
+        Erasure started = node.apply(new Command.AlterErasure(erasure, Optional.empty(), stored), command -> node.metadata()
                 .submitFor(caller.principal(), command));
         try {
             if (node.ledger().isPresent() && started.isActive()) {
@@ -260,6 +354,5 @@ record NewErasure(ErasureNode node, BrokerChecks checks, Authorizer authorizer, 
             warnings.add(
                     "until the object store is available, a cluster restore would not repeat this erasure; see braid storage status");
         }
-        return started;
     }
 }

@@ -43,7 +43,12 @@ record ReceiptRequests(ErasureNode node, Authorizer authorizer) {
             }
         }
         PageCollector.Page<Erasure> page = newest.page();
-        return new ErasuresResponse(request.apiKey(), page.entries(), page.next());
+        return response(request.apiKey(), page.entries(), page.next());
+    }
+
+    private ErasuresResponse response(short apiKey, List<Erasure> receipts, String next) {
+        Erasures erasures = node.image().erasures();
+        return new ErasuresResponse(apiKey, receipts, next, receipts.stream().flatMap(one -> erasures.extent(one.id()).stream()).toList());
     }
 
     /** Blocks. */
@@ -65,7 +70,7 @@ record ReceiptRequests(ErasureNode node, Authorizer authorizer) {
             case ALLOW_READS ->
                 select(name).stream().filter(Erasures::isRevived).forEach(this::allowReads);
         }
-        return new ErasuresResponse(
+        return response(
                 request.apiKey(),
                 name.isEmpty() ? List.of() : List.of(find(name).receipt()),
                 "");

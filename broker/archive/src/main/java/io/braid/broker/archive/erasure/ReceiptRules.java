@@ -1,5 +1,6 @@
 package io.braid.broker.archive.erasure;
 
+import java.util.HexFormat;
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
@@ -40,6 +41,7 @@ record ReceiptRules(
     static final String DEAD_LETTERS = "dead letters";
     static final String ARCHIVE = "archive";
     static final String REMOVED_SHARD = "removed shard ";
+    static final String RESTORED_COPY = "restored copy ";
     static final String RESTORE_POINTS = "restore points";
     static final String SECOND_STORE = "second store ";
 
@@ -67,8 +69,13 @@ record ReceiptRules(
                         && erasure.step(standby.location()).isEmpty())
                 .forEach(standby -> obstacles.put(
                         standby.location(),
-                        "the link has not fetched the erasure; it may be paused, disconnected, promoted or deleted"));
+                        "the link has not fetched the erasure; it may be paused, disconnected, promoted or deleted, or lack READ on its entire prefixes"));
         List<ErasureStep> changed = new ArrayList<>();
+        image.erasures().extent(erasure.id()).stream()
+                .flatMap(extent -> extent.copies().stream())
+                .map(this::stepOfCopy)
+                .filter(step -> !erasure.hasEnded(step.location()) && !erasure.steps().contains(step))
+                .forEach(changed::add);
         obstacles.forEach((location, obstacle) -> {
             ErasureStep step = obstacle.isEmpty()
                     ? ErasureStep.complete(location, completionMs(location))
@@ -88,6 +95,18 @@ record ReceiptRules(
         boolean complete = erasure.withSteps(changed, false).steps().stream().noneMatch(ErasureStep::isPending);
         return Optional.of(new ErasureProgressed(erasure.id(), changed, complete))
                 .filter(report -> complete || !changed.isEmpty());
+    }
+
+    /** The cluster discards only the receipts of finished erasures. */
+    private ErasureStep stepOfCopy(long id) {
+        String location = RESTORED_COPY + HexFormat.of().toHexDigits(id);
+        Optional<Erasure> copy = image.erasures().get(id);
+        if (copy.isPresent() && !copy.get().isFinished()) {
+            return ErasureStep.pending(location, "waits for the erasure in " + copy.get().scope().describe());
+        }
+        return copy.stream().flatMap(one -> one.steps().stream()).anyMatch(ErasureStep::isAbandoned)
+                ? new ErasureStep(location, nowMs, "its erasure is incomplete; see that receipt")
+                : ErasureStep.complete(location, nowMs);
     }
 
     /** The replicas' time must not precede any existing point, which may be from a broker with a fast clock. */

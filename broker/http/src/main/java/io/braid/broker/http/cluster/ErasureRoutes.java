@@ -1,5 +1,7 @@
 package io.braid.broker.http.cluster;
 
+import java.util.Optional;
+import io.braid.image.ErasureExtent;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -50,13 +52,13 @@ public record ErasureRoutes(Cluster cluster) {
         return call.content()
                 .get()
                 .thenApply(body -> JsonInput.stream(body, parser -> EraseBody.read(parser, id, dryRun)))
-                .thenCompose(request -> broker(call).call(request, EraseResponse.class))
-                .thenApply(response -> dryRun ? Response.json(Receipts.preview(response)) : accepted(call, response));
+                .thenCompose(request -> broker(call).call(request, EraseResponse.class)
+                .thenApply(response -> dryRun ? Response.json(Receipts.preview(response, request.keys())) : accepted(call, response)));
     }
 
     private static Response accepted(Call call, EraseResponse response) {
         Erasure erasure = response.receipt().orElseThrow();
-        return Response.json(HttpResponseStatus.ACCEPTED, fields(call, erasure).with("warnings", response.warnings()))
+        return Response.json(HttpResponseStatus.ACCEPTED, fields(call, erasure, response.extent()).with("warnings", response.warnings()))
                 .with("Location", PATH + "/" + erasure.request().name());
     }
 
@@ -65,7 +67,7 @@ public record ErasureRoutes(Cluster cluster) {
         return broker(call)
                 .call(new ListErasuresRequest("", paging.after(), paging.limit()), ErasuresResponse.class)
                 .thenApply(page -> new ListPage<>(page.receipts(), page.next())
-                        .toResponse("erasures", erasure -> fields(call, erasure)));
+                        .toResponse("erasures", erasure -> fields(call, erasure, page.extentOf(erasure))));
     }
 
     private CompletableFuture<Response> alter(Call call, Action action) {
@@ -82,11 +84,11 @@ public record ErasureRoutes(Cluster cluster) {
         return broker(call)
                 .call(request, ErasuresResponse.class)
                 .thenApply(response ->
-                        Response.json(fields(call, response.receipts().get(0))));
+                        Response.json(fields(call, response.receipts().get(0), response.extents().stream().findFirst())));
     }
 
-    private static Fields fields(Call call, Erasure erasure) {
-        return Receipts.fields(erasure, call.client().runtime().wallMs());
+    private static Fields fields(Call call, Erasure erasure, Optional<ErasureExtent> extent) {
+        return Receipts.fields(erasure, extent, call.client().runtime().wallMs());
     }
 
     private RequestSender broker(Call call) {

@@ -1,5 +1,8 @@
 package io.braid.broker.mirror.feed;
 
+import io.braid.image.TopicImage;
+import io.braid.controller.ErasureDecisions;
+import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.access.Caller;
@@ -43,21 +46,11 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
         if (image.metadataVersion() < MetadataVersion.ERASURES) {
             return CompletableFuture.completedFuture(new SyncErasuresResponse());
         }
-        if (request.standby().isEmpty()
-                || request.outcomes().size() > FeedApis.PAGE_ITEMS
-                || request.prefixes().size() > Limits.MAX_MIRROR_PREFIXES
-                || Stream.concat(Stream.of(request.standby()), prefixes.stream())
-                        .anyMatch(name -> name.length() > MAX_NAME_CHARS)) {
+        if (!isValid(request)) {
             return CompletableFuture.completedFuture(new SyncErasuresResponse(Errors.INVALID_REQUEST));
         }
-        // The suffix depends on the link's secret id, so another client cannot report for this location.
-        String suffix = UUID.nameUUIDFromBytes(request.linkId().toString().getBytes(UTF_8))
-                .toString()
-                .substring(24);
-        Standby standby = new Standby(
-                request.linkId(),
-                Standby.LOCATION_PREFIX + ControlCharacters.escape(request.standby()) + "/" + suffix,
-                prefixes.stream().map(TopicScope::prefix).toList());
+
+        Standby standby = new Standby(request.linkId(), locationOf(request), prefixes.stream().map(TopicScope::prefix).toList());
         List<ErasureProgressed> reports = request.outcomes().stream()
                 .flatMap(outcome -> report(image, standby, outcome).stream())
                 .toList();
@@ -70,6 +63,55 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
                                 ? page(standby, Set.copyOf(request.wanted()))
                                 : new SyncErasuresResponse(result.error()),
                         node.background());
+    }
+
+    /**
+     * Registers a link that may read only some of its topics, because receipts must wait for its copies too. Its scopes
+     * shrink to what those topics have in common, so that a tenant does not delay the receipts of others.
+     */
+    @Override
+    CompletableFuture<?> onRejected(Caller caller, SyncErasuresRequest request) {
+        ClusterImage image = node.metadata().image();
+        if (image.metadataVersion() < MetadataVersion.ERASURES || !isValid(request)) {
+            return super.onRejected(caller, request);
+        }
+
+        String location = locationOf(request);
+        List<Standby> standbys = image.erasures().standbys();
+        Optional<Standby> known = standbys.stream().filter(one -> one.location().equals(location)).findAny();
+        List<TopicScope> scopes = new Prefixes(request.prefixes()).stream()
+                .flatMap(prefix -> Stream.concat(
+                                known.stream().flatMap(one -> one.scopes().stream()).map(TopicScope::name).filter(name -> name.startsWith(prefix)),
+                                image.topicsAfter(TopicScope.prefix(prefix), "").stream()
+                                        .filter(topic -> !topic.internal() && node.authorizer().quietly().allowsRead(caller, topic))
+                                        .map(TopicImage::name))
+                        .reduce(ErasuresHandler::commonPrefix)
+                        .stream())
+                .map(TopicScope::prefix)
+                .toList();
+        Standby standby = new Standby(request.linkId(), location, scopes);
+        // Half of the entries remain for links with all permissions.
+        boolean full = known.isEmpty() && standbys.size() >= ErasureDecisions.MAX_STANDBYS / 2;
+        return submitUnless(scopes.isEmpty() || full || standbys.contains(standby), new Command.AlterStandby(standby));
+    }
+
+    private static String commonPrefix(String one, String other) {
+        int length = Arrays.mismatch(one.toCharArray(), other.toCharArray());
+        return length < 0 ? one : one.substring(0, length);
+    }
+
+    private static boolean isValid(SyncErasuresRequest request) {
+        return !request.standby().isEmpty()
+                && request.outcomes().size() <= FeedApis.PAGE_ITEMS
+                && request.prefixes().size() <= Limits.MAX_MIRROR_PREFIXES
+                && Stream.concat(Stream.of(request.standby()), request.prefixes().stream())
+                        .allMatch(name -> name.length() <= MAX_NAME_CHARS);
+    }
+
+    /** The suffix depends on the link's secret id, so another client cannot report for this location. */
+    private static String locationOf(SyncErasuresRequest request) {
+        String suffix = UUID.nameUUIDFromBytes(request.linkId().toString().getBytes(UTF_8)).toString().substring(24);
+        return Standby.LOCATION_PREFIX + ControlCharacters.escape(request.standby()) + "/" + suffix;
     }
 
     private CompletableFuture<CommandResult> submitUnless(boolean needless, Command command) {

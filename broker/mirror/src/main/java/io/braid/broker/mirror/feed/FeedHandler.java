@@ -37,12 +37,17 @@ abstract class FeedHandler<Q extends FeedRequest, R extends FeedResponse> implem
     /** Returns the response to an authorized request. Called on the background pool. */
     abstract CompletableFuture<R> respond(Caller caller, Q request, Prefixes prefixes);
 
+    /** Runs before the response to a rejected request. Called on the background pool. */
+    CompletableFuture<?> onRejected(Caller caller, Q request) {
+        return CompletableFuture.completedFuture(null);
+    }
+
     @Override
     public final CompletableFuture<R> respond(Caller caller, short version, Q request) {
         Errors error = check(caller, request.prefixes());
         return error == Errors.NONE
                 ? respond(caller, request, new Prefixes(request.prefixes()))
-                : CompletableFuture.completedFuture(failure(version, request, error));
+                : onRejected(caller, request).thenApply(done -> failure(version, request, error));
     }
 
     private Errors check(Caller caller, List<String> prefixes) {

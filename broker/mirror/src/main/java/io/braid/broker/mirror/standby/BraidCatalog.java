@@ -40,6 +40,7 @@ public final class BraidCatalog extends KafkaCatalog {
     private Optional<Feeds> feeds;
     private long recheckAtNs;
     private boolean deniesSchemas;
+    private boolean announced;
 
     private record Feeds(FeedSession session, TopicFeed topics, OffsetFeed offsets) {}
 
@@ -56,6 +57,7 @@ public final class BraidCatalog extends KafkaCatalog {
     /** After a failure, the check stays due, so that no read succeeds while the permissions are unknown. */
     private void open() {
         deniesSchemas = false;
+        announced = false;
         feeds = FeedSession.open(runtime, link, settings, () -> deniesSchemas = true)
                 .map(session ->
                         new Feeds(session, new TopicFeed(session), new OffsetFeed(session, new KafkaCatalog(admin))));
@@ -94,6 +96,10 @@ public final class BraidCatalog extends KafkaCatalog {
 
     @Override
     public Optional<SyncErasuresResponse> erasures(IntFunction<SyncErasuresRequest> request) {
+        // The source denies this request too, but its receipts then wait for this link.
+        if (deniesSchemas && !announced) {
+            announced = FeedSession.announce(runtime, link, settings, request);
+        }
         return feeds.flatMap(open -> open.topics().erasures(request));
     }
 

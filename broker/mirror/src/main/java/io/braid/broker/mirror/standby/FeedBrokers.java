@@ -116,6 +116,11 @@ final class FeedBrokers implements AutoCloseable {
         });
     }
 
+    /** Sends a request to a source whose nodes are still unknown. */
+    CompletableFuture<FeedResponse> announce(IntFunction<? extends FeedRequest> request) {
+        return refresh().thenCompose(offered -> sendToAny(request::apply, FeedResponse.class));
+    }
+
     /** Sends a request to the known nodes in turn, until one responds. */
     private <R extends FeedResponse> CompletableFuture<R> sendToAny(IntFunction<FeedRequest> request, Class<R> type) {
         CompletableFuture<R> response = CompletableFuture.failedFuture(new IOException("the source lists no broker"));

@@ -1,5 +1,7 @@
 package io.braid.broker.mirror.standby;
 
+import java.util.function.IntFunction;
+import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.feed.Change;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.mirror.source.SourceConnector;
@@ -32,10 +34,7 @@ record FeedSession(SourceConnector connector, FeedBrokers brokers, List<String> 
      */
     static Optional<FeedSession> open(
             NodeRuntime runtime, MirrorLink link, SourceSettings settings, Runnable onSchemasDenied) {
-        SourceConnector connector = SourceConnector.withThread(
-                runtime, "braid-mirror-feed-" + link.name(), link.name(), settings, LARGE_RESPONSE_BYTES);
-        FeedSession session = new FeedSession(
-                connector, new FeedBrokers(connector, link.source().clusterId()), link.prefixes());
+        FeedSession session = create(runtime, link, settings);
         boolean offered = false;
         try {
             offered = session.call("open the change feed", () -> session.brokers.offers(session::probe));
@@ -48,6 +47,19 @@ record FeedSession(SourceConnector connector, FeedBrokers brokers, List<String> 
                 session.close();
             }
         }
+    }
+
+    /** Sends one request to a source that has denied the feeds. Returns whether the source has responded. */
+    static boolean announce(NodeRuntime runtime, MirrorLink link, SourceSettings settings, IntFunction<? extends FeedRequest> request) {
+        try (FeedSession session = create(runtime, link, settings)) {
+            return session.call("register the link", () -> session.brokers.announce(request).handle((response, failure) -> failure == null));
+        }
+    }
+
+    private static FeedSession create(NodeRuntime runtime, MirrorLink link, SourceSettings settings) {
+        SourceConnector connector = SourceConnector.withThread(
+                runtime, "braid-mirror-feed-" + link.name(), link.name(), settings, LARGE_RESPONSE_BYTES);
+        return new FeedSession(connector, new FeedBrokers(connector, link.source().clusterId()), link.prefixes());
     }
 
     /** Returns a request whose response has a broker's view and no topics. */

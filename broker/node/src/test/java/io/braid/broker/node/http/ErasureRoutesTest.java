@@ -67,10 +67,55 @@ class ErasureRoutesTest {
         assertThat(http.post(PATH, "{\"topic\": \"typo\"}").text()).contains("check the spelling");
         JsonNode first = http.get(PATH + "?limit=1").json();
         JsonNode second =
-                http.get(PATH + "?after=" + first.path("next").asText()).json();
+                http.get(PATH + "?limit=1&after=" + first.path("next").asText()).json();
         assertThat(List.of(first, second))
                 .flatMap(page -> page.findValuesAsText("topic"))
                 .containsExactlyInAnyOrder("typo", "t");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void previewNamesTheKeysWithoutARecordAndTheReceiptCountsTheRecords(boolean indexed) throws Exception {
+        String topic = "bridged-" + indexed;
+        create(topic, Map.of("key.index", String.valueOf(indexed)));
+        try (var producer = node.producer()) {
+            for (String key : List.of("\"c-1\"", "c-2", "other", "c-2")) {
+                producer.send(new ProducerRecord<>(topic, key.getBytes(UTF_8), new byte[1])).get();
+            }
+        }
+        String body = "{\"topic\": \"" + topic + "\", \"keys\": [\"c-1\", \"c-2\", \"c-2\", {\"base64\": \"/w==\"}]}";
+
+        JsonNode preview = http.post(PATH + "?dryRun", body).json();
+        JsonNode receipt = http.get(http.post(PATH, body).header("Location")).json();
+
+        assertThat(preview.path("matchingRecords").asInt()).isEqualTo(2);
+        assertThat(preview.path("unmatchedKeys")).hasToString("[\"c-1\",{\"base64\":\"/w==\"}]");
+        assertThat(preview.path("matches").asText()).contains("found 2 records", "none for \"c-1\"");
+        assertThat(List.of("keys", "erasedRecords", "unmatchedKeys")).map(name -> receipt.path(name).asInt()).containsExactly(3, 2, 2);
+        assertThat(http.post(PATH + "?dryRun", body).json().path("matchingRecords")).hasToString("0");
+    }
+
+    @Test
+    void keyIsErasedInEveryVersionOfItsSchema() throws Exception {
+        for (String type : List.of("int", "long")) {
+            assertThat(http.post("/subjects/encoded-key/versions", "{\"schema\": \"\\\"" + type + "\\\"\"}").status()).isEqualTo(200);
+            if (type.equals("int")) {
+                create("encoded", Map.of("key.schema.validation", "id"));
+            }
+            String records = "{\"records\": [{\"key\": 4711, \"value\": \"private\"}, {\"key\": 4712, \"value\": \"kept\"}]}";
+            assertThat(http.post("/v1/topics/encoded/records", records).status()).isEqualTo(200);
+        }
+
+        JsonNode receipt = http.post(PATH, "{\"topic\": \"encoded\", \"keys\": [4711]}").json();
+
+        assertThat(List.of("keys", "erasedRecords", "unmatchedKeys")).map(name -> receipt.path(name).asInt()).containsExactly(1, 2, 0);
+        assertThat(http.get("/v1/topics/encoded/records?from=earliest").json().findValuesAsText("value")).containsExactly("kept", "kept");
+    }
+
+    private static void create(String topic, Map<String, String> configs) throws Exception {
+        try (Admin admin = node.admin()) {
+            admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1).configs(configs))).all().get();
+        }
     }
 
     @ParameterizedTest
