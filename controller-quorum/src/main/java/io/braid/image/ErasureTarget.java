@@ -16,7 +16,7 @@ import org.apache.kafka.common.Uuid;
  * @param ends for each partition, the offset from which records are unaffected; sorted, and without empty partitions
  */
 public record ErasureTarget(Kind kind, String name, Uuid topicId, List<End> ends) {
-    private static final String ACCEPTS_LETTERS = "errors.deadletterqueue.group.enable";
+    public static final String ACCEPTS_LETTERS = "errors.deadletterqueue.group.enable";
     private static final Comparator<End> BY_PARTITION = Comparator.comparingInt(End::partition);
 
     /** The order is persisted. */

@@ -24,7 +24,8 @@ public final class Erasures {
             List<Erasure> active,
             List<Erasure> pending,
             Set<Uuid> unreadable,
-            Set<Uuid> unwritable) {}
+            Set<Uuid> unwritable,
+            Set<String> touched) {}
 
     /** The values that requests need, so that their cost does not grow with the number of erasures. */
     private record Totals(long bytes, int unfinished, int revived, long lastVersion, Optional<Uuid> salt) {
@@ -78,6 +79,11 @@ public final class Erasures {
     /** Returns the erasures that brokers carry out now. Their keys and targets no longer change. */
     public List<Erasure> pending() {
         return lists().pending();
+    }
+
+    /** Returns whether a kept erasure names a topic, or an unfinished one covers its dead letters. */
+    public boolean names(String topic) {
+        return lists().touched().contains(topic);
     }
 
     /** Returns whether readers must wait, because a cluster restore has brought erased records of the topic back. */
@@ -161,7 +167,10 @@ public final class Erasures {
                             .filter(erasure -> erasure.state() == Erasure.State.RUNNING)
                             .toList(),
                     topicIds(all.stream().filter(Erasures::isRevived)),
-                    topicIds(all.stream().filter(erasure -> isRevived(erasure) && !erasure.isActive())));
+                    topicIds(all.stream().filter(erasure -> isRevived(erasure) && !erasure.isActive())),
+                    all.stream()
+                            .flatMap(erasure -> Stream.concat(Stream.of(erasure.scope().name()), erasure.targets().stream().map(ErasureTarget::name)))
+                            .collect(Collectors.toUnmodifiableSet()));
         }
         return lists;
     }

@@ -153,7 +153,7 @@ class ErasureCommandsTest {
             write(node, "old", "other=later");
 
             assertThat(braid(node, "erase orders --dry-run --key typo --key " + KEY))
-                    .contains("its restored copies in old", "found 1 record", "none for \"typo\"");
+                    .contains("its restored copies in old", "found 1 record", "none for 'typo'");
             assertThat(failure("erase orders --yes --bootstrap " + node.bootstrap())).contains("old also has other records");
             String ofKey = erase(node, "orders --key " + KEY + NOW);
             String ofTopic = erase(node, "user.1" + NOW);
@@ -161,7 +161,7 @@ class ErasureCommandsTest {
             assertThat(read(node, "old", 0)).isEqualTo(Map.of(1L, "kept", 2L, "later"));
             assertThat(braid(node, "topics list")).doesNotContain("former.1");
             for (String id : List.of(ofKey, ofTopic)) {
-                awaitReceipt(node, id, "erased-records=1", "restored copy ", "replicas: complete");
+                awaitReceipt(node, id, "erasedRecords=1", "restored copy ", "replicas: complete");
             }
         }
         assertNoSecretIn("node");

@@ -90,6 +90,11 @@ public final class Preconditions {
                 .anyMatch(tag -> tag.equals(given) || tag.startsWith(given + "@") || tag.startsWith(given + "~"));
     }
 
+    /** Marks a response whose body may differ from an earlier one with the same ETag (RFC 9110, section 12.5.5). */
+    public static Response withoutRevalidation(Response response) {
+        return response.with("vary", "*");
+    }
+
     /** Replaces a successful response to GET or HEAD with 412 or 304 if a precondition is false. */
     public Response applyToRead(Response response) {
         if (isEmpty() || !response.status().equals(HttpResponseStatus.OK)) {
@@ -97,7 +102,8 @@ public final class Preconditions {
         }
         List<String> current = response.header("etag").map(tag -> tag.replace("\"", "")).stream()
                 .toList();
-        if (holdFor(current)) {
+        boolean revalidates = response.header("vary").filter("*"::equals).isEmpty();
+        if (passesIfMatch(current) && passesIfNoneMatch(revalidates ? current : List.of())) {
             return response;
         }
         Response failed = passesIfMatch(current)

@@ -31,6 +31,11 @@ public final class ErasureBugs {
                     "erasure",
                     cluster -> Probes.skip("io.braid.image.ErasedKeys.hash", Uuid.ONE_UUID)),
             new Bug(
+                    "fetch-returns-erased-records",
+                    "consumers receive erased records until their segment is rewritten",
+                    "erasure",
+                    cluster -> Probes.skip("io.braid.broker.shard.ErasureIndex.affects", false)),
+            new Bug(
                     "receipt-ignores-brokers",
                     "an erasure completes before the brokers have rewritten their segments",
                     "erasure",

@@ -1,5 +1,11 @@
 package io.braid.simulation.erasure;
 
+import java.util.stream.IntStream;
+import java.util.HashSet;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
 import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
@@ -31,6 +37,7 @@ import java.util.stream.Stream;
 public final class ErasureWorkload extends Actor implements Workload {
 
     private static final long POLL_MS = 50;
+    private static final int FETCH_BYTES = 1 << 20;
     private static final long MAX_OFFLINE_MS = 20_000;
 
     /** Enough for the checks that would complete a receipt. */
@@ -145,17 +152,53 @@ public final class ErasureWorkload extends Actor implements Workload {
                 random.between(1, 60_000),
                 false);
         requesting++;
+        List<Integer> running = new ArrayList<>();
         world.await("the start of " + request.summary(), () -> {
-            world.log(request.summary() + " " + keys + ": "
-                    + requests.send(random.pick(cluster.machines), request, EraseResponse.class)
-                            .map(response -> response.error() + " " + response.message()));
+            running.clear();
+            running.addAll(cluster.image().runningBrokerIds());
+            Optional<EraseResponse> response = requests.send(random.pick(cluster.machines), request, EraseResponse.class);
+            world.log(request.summary() + " " + keys + ": " + response.map(one -> one.error() + " " + one.message()));
+            running.removeIf(broker -> response.filter(one -> one.error() == Errors.NONE).isEmpty());
             return cluster.image().erasures().get(request.id()).isPresent();
         });
         customers.records.stream().filter(covered).forEach(record -> record.removable = true);
         requesting--;
         unchecked.add(request.id());
         SimProcess.current().start("receipt", () -> followReceipt(request.id(), earlier));
+        running.retainAll(cluster.image().runningBrokerIds());
+        running.forEach(broker -> SimProcess.current().start("erased-reader", () -> requireHidden(cluster.machine(broker), earlier)));
         return request.id();
+    }
+
+    /** Fetches the records' topics and dead letters from a broker's leaders and followers, once their erasure has succeeded. */
+    private void requireHidden(Machine broker, List<MarkedRecord> erased) throws InterruptedException {
+        FetchRequestData fetch = new FetchRequestData().setRackId("any").setMaxBytes(FETCH_BYTES);
+        Stream.concat(erased.stream().map(record -> record.topic), Stream.of(RejectingWorker.TOPIC))
+                .distinct()
+                .flatMap(name -> cluster.image().topic(name).stream())
+                .forEach(topic -> fetch.topics().add(new FetchRequestData.FetchTopic()
+                        .setTopicId(topic.id())
+                        .setPartitions(IntStream.range(0, topic.partitionCount())
+                                .mapToObj(partition -> new FetchRequestData.FetchPartition().setPartition(partition).setPartitionMaxBytes(FETCH_BYTES))
+                                .toList())));
+        Set<String> received = new HashSet<>();
+        requests.send(broker, fetch, FetchResponseData.class).stream()
+                .flatMap(response -> response.responses().stream())
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(partition -> FetchResponse.recordsOrFail(partition).records().forEach(record -> {
+                    if (record.hasValue()) {
+                        received.add(StandardCharsets.ISO_8859_1.decode(record.value()).toString());
+                    }
+                }));
+        for (MarkedRecord record : erased) {
+            world.check(
+                    !received.contains(record.value),
+                    "no reader receives a record after its erasure has succeeded",
+                    () -> "broker " + broker.id + " returned " + record);
+        }
+        if (!received.isEmpty()) {
+            world.tally.count("reads after an erasure");
+        }
     }
 
     /** Proves that the search can find the records, unless a concurrent request may have erased them. */

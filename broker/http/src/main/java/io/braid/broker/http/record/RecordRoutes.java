@@ -63,12 +63,12 @@ public final class RecordRoutes {
                         RecordDisplay.PAYLOAD,
                         RecordDecoder.PARAMETER),
                 new Route("POST", RECORDS, RecordEncoder.PARAMETERS, this::write));
-        return routes;
+        return routes.stream().map(new Revalidation(cluster)::guard).toList();
     }
 
     /** Returns the variant of a route for {@code stream.listener}. */
     public Route forApplications(Route route) {
-        return route.method().equals("GET") && route.template().equals(RECORDS) ? readRoute(true) : route;
+        return route.method().equals("GET") && route.template().equals(RECORDS) ? new Revalidation(cluster).guard(readRoute(true)) : route;
     }
 
     private Route readRoute(boolean forApplications) {

@@ -1,5 +1,6 @@
 package io.braid.broker.node.http;
 
+import java.util.HashMap;
 import static io.braid.broker.node.Limit.Kind.STATE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -90,7 +91,7 @@ class ErasureRoutesTest {
 
         assertThat(preview.path("matchingRecords").asInt()).isEqualTo(2);
         assertThat(preview.path("unmatchedKeys")).hasToString("[\"c-1\",{\"base64\":\"/w==\"}]");
-        assertThat(preview.path("matches").asText()).contains("found 2 records", "none for \"c-1\"");
+        assertThat(preview.path("matches").asText()).contains("found 2 records", "none for 'c-1'");
         assertThat(List.of("keys", "erasedRecords", "unmatchedKeys")).map(name -> receipt.path(name).asInt()).containsExactly(3, 2, 2);
         assertThat(http.post(PATH + "?dryRun", body).json().path("matchingRecords")).hasToString("0");
     }
@@ -110,6 +111,33 @@ class ErasureRoutesTest {
 
         assertThat(List.of("keys", "erasedRecords", "unmatchedKeys")).map(name -> receipt.path(name).asInt()).containsExactly(1, 2, 0);
         assertThat(http.get("/v1/topics/encoded/records?from=earliest").json().findValuesAsText("value")).containsExactly("kept", "kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"erased", "trimmed"})
+    void revalidationReturnsTheRemainingRecords(String topic) throws Exception {
+        String path = "/v1/topics/" + topic;
+        try (Admin admin = node.admin()) {
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("key.index", "true")))).all().get();
+        }
+        String records = "{\"records\": [{\"key\": \"ann\", \"value\": \"private\"}, {\"key\": \"bob\", \"value\": 1}]}";
+        assertThat(http.post(path + "/records", records).status()).isEqualTo(200);
+        Map<String, String> tags = new HashMap<>();
+        for (String read : List.of(path + "/records?from=earliest", path + "/records?key=ann", path + "/keys/ann")) {
+            tags.put(read, await().until(() -> http.get(read), reply -> reply.status() == 200).header("etag"));
+            assertThat(http.get(read, "if-none-match", tags.get(read)).status()).isEqualTo(304);
+        }
+
+        TestHttpClient.Reply removed = topic.equals("erased")
+                ? http.post(PATH, "{\"topic\": \"erased\", \"keys\": [\"ann\"]}")
+                : http.send("DELETE", path + "/records?before=1", "");
+
+        assertThat(removed.status()).isBetween(200, 204);
+        for (var read : tags.entrySet()) {
+            TestHttpClient.Reply reply = http.get(read.getKey(), "if-none-match", read.getValue());
+            assertThat(reply.status()).isEqualTo(200);
+            assertThat(reply.text()).doesNotContain("private");
+        }
     }
 
     private static void create(String topic, Map<String, String> configs) throws Exception {

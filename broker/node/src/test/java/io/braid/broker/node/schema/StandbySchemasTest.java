@@ -1,5 +1,6 @@
 package io.braid.broker.node.schema;
 
+import io.braid.broker.node.TestMoves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.MirrorFixture;
@@ -67,6 +68,23 @@ class StandbySchemasTest extends MirrorFixture {
                 .isPresent());
         assertThat(promote("denied", true)).anyMatch(line -> line.startsWith("schemas: not copied"));
         assertThat(west.table().byGuid(schema.guid())).isEmpty();
+        sourceAdmin.deleteAcls(List.of(deny.toFilter())).all().get();
+    }
+
+    @Test
+    void sourceRegistersALinkThatMayReadOnlySomeTopicsForItsErasures() throws Exception {
+        AclBinding deny = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "partly.secret", PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.ALL, AclPermissionType.DENY));
+        sourceAdmin.createAcls(List.of(deny)).all().get();
+        createAtSource("partly.open.a", 1, Map.of());
+        createAtSource("partly.open.b", 1, Map.of());
+
+        createLink("partly");
+
+        Waits.await("the source knows the link").until(() -> new TestMoves(source).image().erasures().standbys().stream()
+                .anyMatch(standby -> standby.scopes().equals(List.of(TopicScope.prefix("partly.open.")))));
+        promote("partly", true);
         sourceAdmin.deleteAcls(List.of(deny.toFilter())).all().get();
     }
 
