@@ -1,8 +1,8 @@
 package io.braid.controller;
 
-import io.braid.image.Erasure;
 import io.braid.image.BrokerImage;
 import io.braid.image.ClusterImage;
+import io.braid.image.Erasure;
 import io.braid.image.ImageBuilder;
 import io.braid.image.MetadataCodecs;
 import io.braid.image.MetadataRecord;
@@ -193,7 +193,9 @@ public final class SnapshotCodec {
             image.restores().all().forEach(restore -> record(new MetadataRecord.RestoreChanged(restore)));
             for (Erasure erasure : image.erasures().all()) {
                 record(new MetadataRecord.ErasureChanged(erasure));
-                image.erasures().extent(erasure.id()).ifPresent(extent -> record(new MetadataRecord.ErasureMeasured(extent)));
+                image.erasures()
+                        .extent(erasure.id())
+                        .ifPresent(extent -> record(new MetadataRecord.ErasureMeasured(extent)));
             }
             if (!image.erasures().standbys().isEmpty()) {
                 record(new MetadataRecord.StandbysChanged(image.erasures().standbys()));

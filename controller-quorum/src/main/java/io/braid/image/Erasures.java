@@ -51,7 +51,8 @@ public final class Erasures {
 
     private volatile Lists lists;
 
-    private Erasures(TrieMap<Uuid, Erasure> byId, TrieMap<Uuid, ErasureExtent> extents, List<Standby> standbys, Totals totals) {
+    private Erasures(
+            TrieMap<Uuid, Erasure> byId, TrieMap<Uuid, ErasureExtent> extents, List<Standby> standbys, Totals totals) {
         this.extents = extents;
         this.byId = byId;
         this.standbys = standbys;
@@ -169,7 +170,9 @@ public final class Erasures {
                     topicIds(all.stream().filter(Erasures::isRevived)),
                     topicIds(all.stream().filter(erasure -> isRevived(erasure) && !erasure.isActive())),
                     all.stream()
-                            .flatMap(erasure -> Stream.concat(Stream.of(erasure.scope().name()), erasure.targets().stream().map(ErasureTarget::name)))
+                            .flatMap(erasure -> Stream.concat(
+                                    Stream.of(erasure.scope().name()),
+                                    erasure.targets().stream().map(ErasureTarget::name)))
                             .collect(Collectors.toUnmodifiableSet()));
         }
         return lists;
@@ -184,7 +187,11 @@ public final class Erasures {
     /** Sets an erasure, or removes it if it is null. */
     Erasures with(long id, Erasure erasure) {
         Uuid key = new Uuid(0, id);
-        return new Erasures(byId.with(key, erasure), erasure == null ? extents.with(key, null) : extents, standbys, totals.with(byId.get(key), erasure));
+        return new Erasures(
+                byId.with(key, erasure),
+                erasure == null ? extents.with(key, null) : extents,
+                standbys,
+                totals.with(byId.get(key), erasure));
     }
 
     Erasures with(ErasureExtent extent) {

@@ -69,7 +69,8 @@ public final class Restores {
         next.removeIf(restore -> restore.id() == changed.id());
         boolean separate = metadataVersion >= COPIES_VERSION;
         List<Restore> alike = next.stream()
-                .filter(restore -> !separate || restore.spec().renames() == changed.spec().renames())
+                .filter(restore ->
+                        !separate || restore.spec().renames() == changed.spec().renames())
                 .toList();
         if (alike.size() >= (separate && changed.spec().renames() ? MAX_KEPT_COPIES : MAX_KEPT)) {
             alike.stream().filter(restore -> !restore.isRunning()).findFirst().ifPresent(next::remove);

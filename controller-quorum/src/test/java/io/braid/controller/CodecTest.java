@@ -1,6 +1,5 @@
 package io.braid.controller;
 
-import io.braid.image.ErasureExtent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import io.braid.image.DelegationToken;
 import io.braid.image.Endpoint;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
+import io.braid.image.ErasureExtent;
 import io.braid.image.ErasureStep;
 import io.braid.image.ErasureTarget;
 import io.braid.image.FeatureRange;

@@ -348,9 +348,11 @@ class ArchitectureTest {
                     "QueueReads",
                     "DescribeProducersHandler",
                     "StagedReads",
+                    "ResolvedPartition",
+                    "KeyMatches",
                     "PartitionRead"))))
             .should()
-            .accessTargetWhere(uses(ResolvedPartition.class, "takeStored"));
+            .accessTargetWhere(uses(ResolvedPartition.class, "takeStored", "takeVisible"));
 
     private static DescribedPredicate<JavaAccess<?>> uses(Class<?> owner, String... members) {
         List<String> names = List.of(members);

@@ -1,6 +1,5 @@
 package io.braid.cli.erase;
 
-import java.util.Optional;
 import io.braid.broker.config.Quantities;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
@@ -13,6 +12,7 @@ import io.braid.protocol.text.KeyText;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,7 +78,10 @@ public final class EraseCommand extends ReceiptCommand {
         plan.warnings().forEach(warning -> console.error("warning: " + warning));
         Optional<String> matches = Receipts.matches(plan, keys);
         if (dryRun.isSet()) {
-            print(Receipts.preview(plan, keys), "This " + Receipts.effect(plan) + firstKeys() + "." + matches.map(text -> " " + text).orElse(""));
+            print(
+                    Receipts.preview(plan, keys),
+                    "This " + Receipts.effect(plan) + firstKeys() + "."
+                            + matches.map(text -> " " + text).orElse(""));
             return;
         }
         if (!confirmation.isGiven() && !confirmation.isNeeded()) {

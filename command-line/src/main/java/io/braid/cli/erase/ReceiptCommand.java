@@ -1,7 +1,5 @@
 package io.braid.cli.erase;
 
-import java.util.Optional;
-import io.braid.image.ErasureExtent;
 import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.Receipts;
@@ -9,7 +7,9 @@ import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.operator.OperatorClient;
 import io.braid.cli.operator.OperatorCommand;
 import io.braid.image.Erasure;
+import io.braid.image.ErasureExtent;
 import io.braid.protocol.json.Fields;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Base class of the commands that print a receipt. */

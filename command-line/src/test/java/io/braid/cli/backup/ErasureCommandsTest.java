@@ -154,7 +154,8 @@ class ErasureCommandsTest {
 
             assertThat(braid(node, "erase orders --dry-run --key typo --key " + KEY))
                     .contains("its restored copies in old", "found 1 record", "none for 'typo'");
-            assertThat(failure("erase orders --yes --bootstrap " + node.bootstrap())).contains("old also has other records");
+            assertThat(failure("erase orders --yes --bootstrap " + node.bootstrap()))
+                    .contains("old also has other records");
             String ofKey = erase(node, "orders --key " + KEY + NOW);
             String ofTopic = erase(node, "user.1" + NOW);
 
@@ -220,7 +221,8 @@ class ErasureCommandsTest {
             reject(node, "b", "dlq.a", 3);
 
             erase(node, "jobs --yes --key " + KEY);
-            assertThat(read(node, "dlq.a", 0).values()).containsExactlyInAnyOrder("kept", SECRET); // the other is of user.1
+            assertThat(read(node, "dlq.a", 0).values())
+                    .containsExactlyInAnyOrder("kept", SECRET); // the other is of user.1
             reject(node, "c", "jobs", 1);
             awaitReceipt(node, erase(node, "user.1" + NOW), "state=complete", "dead letters: complete");
 

@@ -1,19 +1,19 @@
 package io.braid.broker.operator;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
-import java.util.List;
-import io.braid.protocol.text.KeyText;
-import io.braid.image.ErasureExtent;
-import java.util.stream.Collectors;
-import java.util.Base64;
-import java.util.Arrays;
 import io.braid.image.Erasure;
+import io.braid.image.ErasureExtent;
 import io.braid.image.ErasureStep;
 import io.braid.image.Erasures;
 import io.braid.protocol.json.Fields;
+import io.braid.protocol.text.KeyText;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Presents erasures for the command line and the HTTP API. Stateless. */
 public final class Receipts {
@@ -58,7 +58,8 @@ public final class Receipts {
                         request.scope().name())
                 .withIf(!erasure.erasesTopics(), "keys", request.keyCount())
                 .withAll(extent.map(found -> counts("erasedRecords", found)
-                        .withIf(found.unmatchedKeys() > 0, "unmatchedKeys", found.unmatchedKeys())).orElseGet(Fields::new))
+                                .withIf(found.unmatchedKeys() > 0, "unmatchedKeys", found.unmatchedKeys()))
+                        .orElseGet(Fields::new))
                 .with("user", request.user())
                 .with("requested", time(request.requestedMs()))
                 .withIf(
@@ -98,9 +99,11 @@ public final class Receipts {
         String extent = request.keyCount() > 0
                 ? "searching " + records
                 : request.scope().prefixed() ? count(plan.topics(), "topic") + " with " + records : records;
-        String copies = plan.copies().isEmpty() ? "" : " and its restored copies in " + String.join(", ", plan.copies());
-        return "erases " + request.describe() + " (" + extent + ")" + copies + " from this cluster, its backups and its standbys by "
-                + time(request.deadlineMs()) + ", and cannot be undone";
+        String copies =
+                plan.copies().isEmpty() ? "" : " and its restored copies in " + String.join(", ", plan.copies());
+        return "erases " + request.describe() + " (" + extent + ")" + copies
+                + " from this cluster, its backups and its standbys by " + time(request.deadlineMs())
+                + ", and cannot be undone";
     }
 
     /** Describes the records that a request's keys match, in sentences that name the first keys without a record. */
@@ -113,7 +116,11 @@ public final class Receipts {
             return plan.unmatched().isEmpty()
                     ? found
                     : found + " It found none for "
-                            + plan.unmatched().stream().limit(SHOWN_KEYS).map(keys::get).map(KeyText::quote).collect(Collectors.joining(", "))
+                            + plan.unmatched().stream()
+                                    .limit(SHOWN_KEYS)
+                                    .map(keys::get)
+                                    .map(KeyText::quote)
+                                    .collect(Collectors.joining(", "))
                             + (more > 0 ? " and " + count(more, "more key") : "") + ".";
         });
     }
@@ -121,9 +128,17 @@ public final class Receipts {
     public static Fields preview(EraseResponse plan, List<byte[]> keys) {
         return Fields.of("topics", plan.topics())
                 .withKnown("records", plan.records())
-                .withAll(plan.extent().filter(any -> !keys.isEmpty()).map(extent -> counts("matchingRecords", extent)
-                        .with("unmatchedKeys", plan.unmatched().stream().map(keys::get).map(Receipts::asInRequest).toList())
-                        .with("matches", matches(plan, keys).orElseThrow())).orElseGet(Fields::new))
+                .withAll(plan.extent()
+                        .filter(any -> !keys.isEmpty())
+                        .map(extent -> counts("matchingRecords", extent)
+                                .with(
+                                        "unmatchedKeys",
+                                        plan.unmatched().stream()
+                                                .map(keys::get)
+                                                .map(Receipts::asInRequest)
+                                                .toList())
+                                .with("matches", matches(plan, keys).orElseThrow()))
+                        .orElseGet(Fields::new))
                 .withIf(!plan.copies().isEmpty(), "copies", plan.copies())
                 .with("destructive", true)
                 .with("text", effect(plan))
@@ -132,7 +147,9 @@ public final class Receipts {
 
     private static Object asInRequest(byte[] key) {
         String text = new String(key, StandardCharsets.UTF_8);
-        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key) ? text : Fields.of("base64", Base64.getEncoder().encodeToString(key));
+        return Arrays.equals(text.getBytes(StandardCharsets.UTF_8), key)
+                ? text
+                : Fields.of("base64", Base64.getEncoder().encodeToString(key));
     }
 
     private static String count(long number, String noun) {

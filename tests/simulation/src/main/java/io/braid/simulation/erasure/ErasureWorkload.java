@@ -1,11 +1,5 @@
 package io.braid.simulation.erasure;
 
-import java.util.stream.IntStream;
-import java.util.HashSet;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchResponse;
 import io.braid.broker.operator.AlterErasuresRequest;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
@@ -25,13 +19,19 @@ import io.braid.simulation.faults.Outages;
 import io.braid.simulation.kernel.SimProcess;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
 
 /** Erases keys, topics and prefixes, and searches all files and objects as soon as a receipt reports completion. */
 public final class ErasureWorkload extends Actor implements Workload {
@@ -156,9 +156,11 @@ public final class ErasureWorkload extends Actor implements Workload {
         world.await("the start of " + request.summary(), () -> {
             running.clear();
             running.addAll(cluster.image().runningBrokerIds());
-            Optional<EraseResponse> response = requests.send(random.pick(cluster.machines), request, EraseResponse.class);
+            Optional<EraseResponse> response =
+                    requests.send(random.pick(cluster.machines), request, EraseResponse.class);
             world.log(request.summary() + " " + keys + ": " + response.map(one -> one.error() + " " + one.message()));
-            running.removeIf(broker -> response.filter(one -> one.error() == Errors.NONE).isEmpty());
+            running.removeIf(
+                    broker -> response.filter(one -> one.error() == Errors.NONE).isEmpty());
             return cluster.image().erasures().get(request.id()).isPresent();
         });
         customers.records.stream().filter(covered).forEach(record -> record.removable = true);
@@ -166,7 +168,8 @@ public final class ErasureWorkload extends Actor implements Workload {
         unchecked.add(request.id());
         SimProcess.current().start("receipt", () -> followReceipt(request.id(), earlier));
         running.retainAll(cluster.image().runningBrokerIds());
-        running.forEach(broker -> SimProcess.current().start("erased-reader", () -> requireHidden(cluster.machine(broker), earlier)));
+        running.forEach(broker ->
+                SimProcess.current().start("erased-reader", () -> requireHidden(cluster.machine(broker), earlier)));
         return request.id();
     }
 
@@ -176,20 +179,27 @@ public final class ErasureWorkload extends Actor implements Workload {
         Stream.concat(erased.stream().map(record -> record.topic), Stream.of(RejectingWorker.TOPIC))
                 .distinct()
                 .flatMap(name -> cluster.image().topic(name).stream())
-                .forEach(topic -> fetch.topics().add(new FetchRequestData.FetchTopic()
-                        .setTopicId(topic.id())
-                        .setPartitions(IntStream.range(0, topic.partitionCount())
-                                .mapToObj(partition -> new FetchRequestData.FetchPartition().setPartition(partition).setPartitionMaxBytes(FETCH_BYTES))
-                                .toList())));
+                .forEach(topic -> fetch.topics()
+                        .add(new FetchRequestData.FetchTopic()
+                                .setTopicId(topic.id())
+                                .setPartitions(IntStream.range(0, topic.partitionCount())
+                                        .mapToObj(partition -> new FetchRequestData.FetchPartition()
+                                                .setPartition(partition)
+                                                .setPartitionMaxBytes(FETCH_BYTES))
+                                        .toList())));
         Set<String> received = new HashSet<>();
         requests.send(broker, fetch, FetchResponseData.class).stream()
                 .flatMap(response -> response.responses().stream())
                 .flatMap(topic -> topic.partitions().stream())
-                .forEach(partition -> FetchResponse.recordsOrFail(partition).records().forEach(record -> {
-                    if (record.hasValue()) {
-                        received.add(StandardCharsets.ISO_8859_1.decode(record.value()).toString());
-                    }
-                }));
+                .forEach(partition -> FetchResponse.recordsOrFail(partition)
+                        .records()
+                        .forEach(record -> {
+                            if (record.hasValue()) {
+                                received.add(StandardCharsets.ISO_8859_1
+                                        .decode(record.value())
+                                        .toString());
+                            }
+                        }));
         for (MarkedRecord record : erased) {
             world.check(
                     !received.contains(record.value),

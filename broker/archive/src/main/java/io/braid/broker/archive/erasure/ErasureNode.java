@@ -1,7 +1,5 @@
 package io.braid.broker.archive.erasure;
 
-import java.util.stream.Stream;
-import io.braid.image.ErasureTarget;
 import io.braid.broker.archive.point.ErasureLedger;
 import io.braid.broker.config.NodeConfig;
 import io.braid.broker.handler.MetadataSource;
@@ -12,6 +10,7 @@ import io.braid.controller.CommandResult;
 import io.braid.controller.ErasureDecisions;
 import io.braid.image.ClusterImage;
 import io.braid.image.Erasure;
+import io.braid.image.ErasureTarget;
 import io.braid.image.MetadataRecord.ErasureProgressed;
 import io.braid.log.store.ObjectStore;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.UnknownServerException;
 
@@ -83,8 +83,13 @@ public record ErasureNode(
 
     /** Completes the targets of a starting erasure. */
     Erasure run(Erasure starting, List<ErasureTarget> letters) {
-        Stream<ErasureTarget> added = letters.stream().filter(target -> starting.target(target.topicId()).isEmpty());
-        return replace(starting, starting.with(Erasure.State.RUNNING, Stream.concat(starting.targets().stream(), added).toList()));
+        Stream<ErasureTarget> added = letters.stream()
+                .filter(target -> starting.target(target.topicId()).isEmpty());
+        return replace(
+                starting,
+                starting.with(
+                        Erasure.State.RUNNING,
+                        Stream.concat(starting.targets().stream(), added).toList()));
     }
 
     void report(Erasure.State state, List<ErasureProgressed> reports) {

@@ -1,8 +1,5 @@
 package io.braid.broker.archive.erasure;
 
-import io.braid.broker.shard.ShardAccess;
-import io.braid.broker.schema.registry.ParsedSchemas;
-import io.braid.broker.peer.MatchKeysRequest;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.archive.OperatorHandler;
 import io.braid.broker.component.Component;
@@ -17,9 +14,12 @@ import io.braid.broker.operator.HealthIssue;
 import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.Receipts;
 import io.braid.broker.peer.CheckErasuresRequest;
+import io.braid.broker.peer.MatchKeysRequest;
 import io.braid.broker.peer.PeerHandlers;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.replication.PeerCalls;
+import io.braid.broker.schema.registry.ParsedSchemas;
+import io.braid.broker.shard.ShardAccess;
 import io.braid.image.ClusterImage;
 import io.braid.image.Erasure;
 import io.braid.image.TopicScope;
@@ -52,7 +52,13 @@ public final class ErasureService implements Component {
     private final AtomicBoolean driving = new AtomicBoolean();
 
     public ErasureService(
-            ErasureNode node, LocalErasures local, ShardAccess shards, ParsedSchemas schemas, PeerCalls peers, Authorizer authorizer, Executor background) {
+            ErasureNode node,
+            LocalErasures local,
+            ShardAccess shards,
+            ParsedSchemas schemas,
+            PeerCalls peers,
+            Authorizer authorizer,
+            Executor background) {
         this.node = node;
         this.authorizer = authorizer;
         this.background = background;
@@ -75,7 +81,8 @@ public final class ErasureService implements Component {
                 new OperatorHandler<EraseRequest, EraseResponse>(
                         "erasure",
                         requestThread,
-                        (caller, request) -> new NewErasure(node, checks, searches, schemas, authorizer, caller, request).run(),
+                        (caller, request) ->
+                                new NewErasure(node, checks, searches, schemas, authorizer, caller, request).run(),
                         (api, error, message) -> new EraseResponse(error, message)));
         table.vendor(
                 OperatorApis.api(OperatorApis.LIST_ERASURES),

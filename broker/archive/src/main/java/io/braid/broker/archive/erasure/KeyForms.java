@@ -1,25 +1,26 @@
 package io.braid.broker.archive.erasure;
 
-import io.braid.broker.schema.registry.Subjects;
-import java.util.stream.Stream;
-import java.util.Set;
-import io.braid.image.SchemaVersion;
-import io.braid.broker.schema.SchemaException;
-import io.braid.broker.schema.SchemaEncoder;
 import io.braid.broker.config.RecordPart;
+import io.braid.broker.schema.SchemaEncoder;
+import io.braid.broker.schema.SchemaException;
 import io.braid.broker.schema.registry.ParsedSchemas;
-import java.util.Optional;
-import java.util.List;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import java.util.HashSet;
+import io.braid.broker.schema.registry.Subjects;
 import io.braid.controller.ErasureDecisions;
-import java.util.stream.Collectors;
-import java.util.Collections;
-import java.util.Collection;
 import io.braid.image.ClusterImage;
+import io.braid.image.SchemaVersion;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
 /**
  * The byte strings under which a topic can store the keys of a request: each key itself, and its encoding with every
  * version of the topic's key schema. Immutable.

@@ -1,39 +1,40 @@
 package io.braid.broker.archive.erasure;
 
-import java.util.TreeSet;
-import java.util.TreeMap;
 import io.braid.broker.config.TopicKeys;
-import io.braid.image.TopicImage;
-import io.braid.broker.shard.Shards;
-import io.braid.broker.shard.ShardAccess;
-import java.util.Set;
+import io.braid.broker.peer.MatchKeysRequest;
+import io.braid.broker.peer.MatchKeysResponse;
+import io.braid.broker.shard.ColdPartitions;
+import io.braid.broker.shard.PartitionReads;
+import io.braid.broker.shard.PartitionSnapshot;
 import io.braid.broker.shard.ResolvedPartition;
+import io.braid.broker.shard.ShardAccess;
+import io.braid.broker.shard.Shards;
+import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.log.entry.EntryRun;
+import io.braid.log.keys.KeyIndexView;
+import io.braid.log.keys.KeyLookup;
 import io.braid.log.remote.RemoteWaits;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.braid.broker.shard.PartitionSnapshot;
-import io.braid.broker.shard.PartitionReads;
-import java.util.Objects;
-import java.util.NavigableSet;
-import io.braid.broker.peer.MatchKeysResponse;
-import io.braid.broker.peer.MatchKeysRequest;
-import java.util.Map;
-import java.util.List;
-import io.braid.log.keys.KeyLookup;
-import io.braid.log.keys.KeyIndexView;
-import java.util.stream.IntStream;
 import java.io.IOException;
-import java.util.HashMap;
-import org.apache.kafka.common.protocol.Errors;
-import io.braid.log.entry.EntryRun;
-import java.util.stream.Collectors;
-import java.util.Collections;
-import io.braid.broker.shard.ColdPartitions;
-import io.braid.image.ClusterImage;
 import java.nio.ByteBuffer;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
-import io.braid.protocol.records.BatchHeader;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+
 /**
  * Counts the records with some keys in the partitions that this broker leads, until a deadline. It omits the records of
  * earlier erasures. Used once, by one thread; blocks.
@@ -60,10 +61,6 @@ final class KeyMatches {
             index = shard.isSettledLeader() ? shard.keyIndex() : null;
         }
 
-        int stored() {
-            return storedAs();
-        }
-
         long next(long offset) {
             return candidates == null ? offset : Objects.requireNonNullElse(candidates.ceiling(offset), endOffset);
         }
@@ -86,9 +83,11 @@ final class KeyMatches {
         maxKeyBytes = request.keys().stream().mapToInt(key -> key.length).max().orElse(0);
     }
 
+    @SuppressWarnings("try") // the resource only lets this thread wait for the object store
     MatchKeysResponse run(ShardAccess shards, ClusterImage image) {
         TopicImage topic = image.topic(request.topicId()).orElseThrow(Errors.UNKNOWN_TOPIC_ID::exception);
-        List<Part> parts = request.partitions().stream().map(end -> new Part(topic, end)).toList();
+        List<Part> parts =
+                request.partitions().stream().map(end -> new Part(topic, end)).toList();
         PartitionReads<Part> reads = new PartitionReads<>();
         parts.forEach(part -> reads.add(part.shardId(), part));
         ErasureNode.await(reads.capture(shards, (shard, part, cold) -> part.capture(shard, cold)));
@@ -101,7 +100,7 @@ final class KeyMatches {
                         .filter(part -> part.index != null)
                         .collect(Collectors.groupingBy(Part::shardId, TreeMap::new, Collectors.toList()))
                         .values()
-                        .forEach(this::findCandidates);
+                        .forEach(ofShard -> findCandidates(topic, ofShard));
             }
             for (Part part : parts) {
                 exact &= part.snapshot != null && part.snapshot.settled() && search(part);
@@ -110,28 +109,33 @@ final class KeyMatches {
 
         // A key can equal another key's encoded form.
         List<Integer> found = IntStream.range(0, request.keys().size())
-                .filter(i -> matched.contains(positions.get(ByteBuffer.wrap(request.keys().get(i)))))
+                .filter(i -> matched.contains(
+                        positions.get(ByteBuffer.wrap(request.keys().get(i)))))
                 .boxed()
                 .toList();
         return new MatchKeysResponse(exact, records, found);
     }
 
     /** Narrows the search in the partitions of one shard, if its key index can. */
-    private void findCandidates(List<Part> parts) {
+    private void findCandidates(TopicImage topic, List<Part> parts) {
         Map<Integer, NavigableSet<Long>> found = new HashMap<>();
         try (KeyLookup lookup = parts.get(0).index.open(request.topicId(), true)) {
             for (byte[] key : request.keys()) {
                 for (int storedAs : lookup.partitions(key)) {
                     KeyLookup.Offsets offsets = lookup.ascending(key, storedAs, 0);
-                    for (long offset = offsets.next(); offset != KeyLookup.END && --candidatesLeft > 0; offset = offsets.next()) {
-                        found.computeIfAbsent(storedAs, any -> new TreeSet<>()).add(offset);
+                    for (long offset = offsets.next();
+                            offset != KeyLookup.END && --candidatesLeft > 0;
+                            offset = offsets.next()) {
+                        found.computeIfAbsent(topic.partitionAt(storedAs), any -> new TreeSet<>())
+                                .add(offset);
                     }
                 }
                 if (candidatesLeft <= 0 || timedOut.getAsBoolean()) {
                     return;
                 }
             }
-            parts.forEach(part -> part.candidates = found.getOrDefault(part.stored(), Collections.emptyNavigableSet()));
+            parts.forEach(
+                    part -> part.candidates = found.getOrDefault(part.partition(), Collections.emptyNavigableSet()));
         } catch (IOException e) {
             // The index is incomplete, so the search reads all batches.
         }
@@ -147,8 +151,9 @@ final class KeyMatches {
                     return false;
                 }
                 int maxBytes = part.candidates == null ? READ_BYTES : 1;
-                ByteBuffer batches = EntryRun.takeBytes(
-                        snapshot.view().orElseThrow().read(offset, maxBytes, true, end, PooledByteBufAllocator.DEFAULT));
+                ByteBuffer batches = EntryRun.takeBytes(snapshot.view()
+                        .orElseThrow()
+                        .read(offset, maxBytes, true, end, PooledByteBufAllocator.DEFAULT));
                 if (!batches.hasRemaining()) {
                     return offset >= snapshot.view().orElseThrow().logStartOffset(); // Compaction has removed the rest.
                 }

@@ -1,53 +1,58 @@
 package io.braid.broker.archive.erasure;
 
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
-import io.braid.broker.schema.registry.ParsedSchemas;
-import io.braid.broker.peer.MatchKeysResponse;
-import org.apache.kafka.common.errors.InvalidUpdateVersionException;
-import java.util.HexFormat;
-import io.braid.image.ErasureExtent;
-import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.config.RemoteStorageSettings;
 import io.braid.broker.operator.EraseRequest;
 import io.braid.broker.operator.EraseResponse;
+import io.braid.broker.peer.MatchKeysResponse;
 import io.braid.broker.peer.OffsetRangesRequest.Partition;
 import io.braid.broker.peer.OffsetRangesResponse.Range;
+import io.braid.broker.schema.registry.ParsedSchemas;
 import io.braid.controller.Command;
 import io.braid.controller.ErasureDecisions;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ErasedKeys;
 import io.braid.image.Erasure;
+import io.braid.image.ErasureExtent;
 import io.braid.image.ErasureTarget;
 import io.braid.image.Erasures;
-import io.braid.image.Restore;
-import io.braid.image.RestoreSpec;
 import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.runtime.NodeRuntime;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.InvalidUpdateVersionException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Validates, previews and starts the erasure of one request. Blocks, and throws an {@link ApiException}. */
-record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, ParsedSchemas schemas, Authorizer authorizer, Caller caller, EraseRequest request) {
+record NewErasure(
+        ErasureNode node,
+        BrokerChecks checks,
+        KeySearches searches,
+        ParsedSchemas schemas,
+        Authorizer authorizer,
+        Caller caller,
+        EraseRequest request) {
     private static final int MAX_COUNTED_PARTITIONS = 10_000;
     private static final long LEADER_WAIT_MS = 5_000;
     /** Limits the search for the keys, which delays the erasure and all later requests. */
@@ -106,13 +111,21 @@ record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, P
             awaitHidden(copyIds);
         }
         return new EraseResponse(
-                Optional.of(node.image().erasures().get(request.id()).filter(any -> !request.validateOnly()).orElse(own.erasure()).receipt()),
+                Optional.of(node.image()
+                        .erasures()
+                        .get(request.id())
+                        .filter(any -> !request.validateOnly())
+                        .orElse(own.erasure())
+                        .receipt()),
                 own.topics(),
                 own.records(),
                 warnings.stream().distinct().toList(),
                 Optional.of(extent),
                 keys.unmatched(own.matches().matched()),
-                copies.stream().map(copy -> copy.erasure().scope()).map(scope -> scope.name() + (scope.prefixed() ? "*" : "")).toList());
+                copies.stream()
+                        .map(copy -> copy.erasure().scope())
+                        .map(scope -> scope.name() + (scope.prefixed() ? "*" : ""))
+                        .toList());
     }
 
     private Plan plan(TopicScope scope, KeyForms keys, ErasedKeys hashes, long searchEndMs) {
@@ -132,10 +145,16 @@ record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, P
         // A repeated request must give a copy the same id.
         long id = scope.equals(request.scope())
                 ? request.id()
-                : ErasedKeys.hash(new Uuid(0, request.id()), StandardCharsets.UTF_8.encode(scope.describe())).getMostSignificantBits();
+                : ErasedKeys.hash(new Uuid(0, request.id()), StandardCharsets.UTF_8.encode(scope.describe()))
+                        .getMostSignificantBits();
         Erasure erasure = new Erasure(
                 new Erasure.Request(
-                        id, scope, keys.distinct().size(), caller.principal().toString(), nowMs, nowMs + Math.min(MAX_WITHIN_MS, withinMs())),
+                        id,
+                        scope,
+                        keys.distinct().size(),
+                        caller.principal().toString(),
+                        nowMs,
+                        nowMs + Math.min(MAX_WITHIN_MS, withinMs())),
                 Erasure.Origin.LOCAL,
                 ErasureTarget.deadLetterTopics(image).isEmpty() ? Erasure.State.RUNNING : Erasure.State.STARTING,
                 0,
@@ -148,13 +167,22 @@ record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, P
 
         MatchKeysResponse matches = targets.isEmpty()
                 ? new MatchKeysResponse(records >= 0, Math.max(0, records), List.of())
-                : searches.count(topics.get(0), targets.get(0), keys.all(), searchEndMs - node.metadata().runtime().monotonicMs());
+                : searches.count(
+                        topics.get(0),
+                        targets.get(0),
+                        keys.all(),
+                        searchEndMs - node.metadata().runtime().monotonicMs());
         return new Plan(erasure, (int) topics.stream().filter(erasure::covers).count(), records, matches);
     }
 
     private static ErasureExtent extent(Plan plan, KeyForms keys, List<Long> copies) {
         MatchKeysResponse matches = plan.matches();
-        return new ErasureExtent(plan.erasure().id(), matches.records(), matches.exact(), keys.unmatched(matches.matched()).size(), copies);
+        return new ErasureExtent(
+                plan.erasure().id(),
+                matches.records(),
+                matches.exact(),
+                keys.unmatched(matches.matched()).size(),
+                copies);
     }
 
     /** An application may have switched to a copy, so only a request that names it deletes records that no restore wrote. */
@@ -324,7 +352,8 @@ record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, P
         }
         if (topics > 0 && extent.unmatchedKeys() > 0) {
             warnings.add("keys without a record" + (extent.exact() ? ": " : " in the searched part of the topic: ")
-                    + extent.unmatchedKeys() + "; keys match byte for byte, so compare those that a dry run names with the stored ones");
+                    + extent.unmatchedKeys()
+                    + "; keys match byte for byte, so compare those that a dry run names with the stored ones");
         }
 
         RemoteStorageSettings storage = node.config().remoteStorage();
@@ -343,9 +372,11 @@ record NewErasure(ErasureNode node, BrokerChecks checks, KeySearches searches, P
     }
 
     private void start(Erasure erasure, ErasureExtent extent, List<String> warnings) {
-        Optional<ErasureExtent> stored = Optional.of(extent).filter(any -> node.image().metadataVersion() >= MetadataVersion.ERASURE_EXTENTS);
-        Erasure started = node.apply(new Command.AlterErasure(erasure, Optional.empty(), stored), command -> node.metadata()
-                .submitFor(caller.principal(), command));
+        Optional<ErasureExtent> stored =
+                Optional.of(extent).filter(any -> node.image().metadataVersion() >= MetadataVersion.ERASURE_EXTENTS);
+        Erasure started =
+                node.apply(new Command.AlterErasure(erasure, Optional.empty(), stored), command -> node.metadata()
+                        .submitFor(caller.principal(), command));
         try {
             if (node.ledger().isPresent() && started.isActive()) {
                 node.ledger().get().save(started);

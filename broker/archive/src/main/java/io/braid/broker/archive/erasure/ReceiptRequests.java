@@ -48,7 +48,13 @@ record ReceiptRequests(ErasureNode node, Authorizer authorizer) {
 
     private ErasuresResponse response(short apiKey, List<Erasure> receipts, String next) {
         Erasures erasures = node.image().erasures();
-        return new ErasuresResponse(apiKey, receipts, next, receipts.stream().flatMap(one -> erasures.extent(one.id()).stream()).toList());
+        return new ErasuresResponse(
+                apiKey,
+                receipts,
+                next,
+                receipts.stream()
+                        .flatMap(one -> erasures.extent(one.id()).stream())
+                        .toList());
     }
 
     /** Blocks. */

@@ -1,6 +1,5 @@
 package io.braid.broker.archive.erasure;
 
-import java.util.HexFormat;
 import io.braid.broker.archive.point.Hold;
 import io.braid.broker.archive.point.PointId;
 import io.braid.broker.archive.point.PointIndex;
@@ -13,6 +12,7 @@ import io.braid.image.ErasureStep;
 import io.braid.image.ErasureTarget;
 import io.braid.image.MetadataRecord.ErasureProgressed;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,14 +67,16 @@ record ReceiptRules(
         image.erasures().standbys().stream()
                 .filter(standby -> standby.copies(erasure)
                         && erasure.step(standby.location()).isEmpty())
-                .forEach(standby -> obstacles.put(
-                        standby.location(),
-                        "the link has not fetched the erasure; it may be paused, disconnected, promoted or deleted, or lack READ on its entire prefixes"));
+                .forEach(
+                        standby -> obstacles.put(
+                                standby.location(),
+                                "the link has not fetched the erasure; it may be paused, disconnected, promoted or deleted, or lack READ on its entire prefixes"));
         List<ErasureStep> changed = new ArrayList<>();
         image.erasures().extent(erasure.id()).stream()
                 .flatMap(extent -> extent.copies().stream())
                 .map(this::stepOfCopy)
-                .filter(step -> !erasure.hasEnded(step.location()) && !erasure.steps().contains(step))
+                .filter(step ->
+                        !erasure.hasEnded(step.location()) && !erasure.steps().contains(step))
                 .forEach(changed::add);
         obstacles.forEach((location, obstacle) -> {
             ErasureStep step = obstacle.isEmpty()
@@ -102,7 +104,8 @@ record ReceiptRules(
         String location = RESTORED_COPY + HexFormat.of().toHexDigits(id);
         Optional<Erasure> copy = image.erasures().get(id);
         if (copy.isPresent() && !copy.get().isFinished()) {
-            return ErasureStep.pending(location, "waits for the erasure in " + copy.get().scope().describe());
+            return ErasureStep.pending(
+                    location, "waits for the erasure in " + copy.get().scope().describe());
         }
         return copy.stream().flatMap(one -> one.steps().stream()).anyMatch(ErasureStep::isAbandoned)
                 ? new ErasureStep(location, nowMs, "its erasure is incomplete; see that receipt")

@@ -1,15 +1,16 @@
 package io.braid.broker.archive.erasure;
 
-import io.braid.image.TopicScope;
-import io.braid.image.TopicImage;
-import java.util.Set;
-import io.braid.image.RestoreSpec;
-import io.braid.image.Restore;
-import java.util.List;
-import java.util.LinkedHashSet;
-import org.apache.kafka.common.protocol.Errors;
 import io.braid.image.ClusterImage;
+import io.braid.image.Restore;
+import io.braid.image.RestoreSpec;
+import io.braid.image.TopicImage;
+import io.braid.image.TopicScope;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.protocol.Errors;
+
 /** Finds the topics to which restores have copied the records of an erasure. Pure. */
 final class RestoredCopies {
     /** Restores into each other's prefixes can multiply the names. */
@@ -24,14 +25,15 @@ final class RestoredCopies {
             RestoreSpec spec = restore.spec();
             for (TopicScope source : List.copyOf(names)) {
                 if (spec.renames() && spec.scope().overlaps(source)) {
-                    names.add(spec.scope().contains(source)
-                            ? new TopicScope(spec.targetName(source.name()), source.prefixed())
-                            : spec.targetScope());
+                    names.add(
+                            spec.scope().contains(source)
+                                    ? new TopicScope(spec.targetName(source.name()), source.prefixed())
+                                    : spec.targetScope());
                 }
             }
             if (names.size() > MAX_NAMES) {
-                throw Errors.POLICY_VIOLATION.exception("restores may have copied " + erased.describe() + " to more than "
-                        + MAX_NAMES + " names; erase a prefix that covers the copies");
+                throw Errors.POLICY_VIOLATION.exception("restores may have copied " + erased.describe()
+                        + " to more than " + MAX_NAMES + " names; erase a prefix that covers the copies");
             }
         }
 

@@ -1,7 +1,5 @@
 package io.braid.broker.http.cluster;
 
-import java.util.Optional;
-import io.braid.image.ErasureExtent;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -19,9 +17,11 @@ import io.braid.broker.operator.ErasuresResponse;
 import io.braid.broker.operator.ListErasuresRequest;
 import io.braid.broker.operator.Receipts;
 import io.braid.image.Erasure;
+import io.braid.image.ErasureExtent;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -52,13 +52,18 @@ public record ErasureRoutes(Cluster cluster) {
         return call.content()
                 .get()
                 .thenApply(body -> JsonInput.stream(body, parser -> EraseBody.read(parser, id, dryRun)))
-                .thenCompose(request -> broker(call).call(request, EraseResponse.class)
-                .thenApply(response -> dryRun ? Response.json(Receipts.preview(response, request.keys())) : accepted(call, response)));
+                .thenCompose(request -> broker(call)
+                        .call(request, EraseResponse.class)
+                        .thenApply(response -> dryRun
+                                ? Response.json(Receipts.preview(response, request.keys()))
+                                : accepted(call, response)));
     }
 
     private static Response accepted(Call call, EraseResponse response) {
         Erasure erasure = response.receipt().orElseThrow();
-        return Response.json(HttpResponseStatus.ACCEPTED, fields(call, erasure, response.extent()).with("warnings", response.warnings()))
+        return Response.json(
+                        HttpResponseStatus.ACCEPTED,
+                        fields(call, erasure, response.extent()).with("warnings", response.warnings()))
                 .with("Location", PATH + "/" + erasure.request().name());
     }
 
@@ -83,8 +88,10 @@ public record ErasureRoutes(Cluster cluster) {
         }
         return broker(call)
                 .call(request, ErasuresResponse.class)
-                .thenApply(response ->
-                        Response.json(fields(call, response.receipts().get(0), response.extents().stream().findFirst())));
+                .thenApply(response -> Response.json(fields(
+                        call,
+                        response.receipts().get(0),
+                        response.extents().stream().findFirst())));
     }
 
     private static Fields fields(Call call, Erasure erasure, Optional<ErasureExtent> extent) {

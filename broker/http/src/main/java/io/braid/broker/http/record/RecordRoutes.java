@@ -68,7 +68,9 @@ public final class RecordRoutes {
 
     /** Returns the variant of a route for {@code stream.listener}. */
     public Route forApplications(Route route) {
-        return route.method().equals("GET") && route.template().equals(RECORDS) ? new Revalidation(cluster).guard(readRoute(true)) : route;
+        return route.method().equals("GET") && route.template().equals(RECORDS)
+                ? new Revalidation(cluster).guard(readRoute(true))
+                : route;
     }
 
     private Route readRoute(boolean forApplications) {

@@ -1,20 +1,21 @@
 package io.braid.broker.http.record;
 
-import io.braid.image.TopicImage;
 import io.braid.broker.http.Preconditions;
-import java.util.Map;
-import java.util.stream.IntStream;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.braid.image.Erasures;
-import io.braid.image.ErasureTarget;
-import io.braid.controller.ErasureDecisions;
-import java.util.concurrent.CompletableFuture;
-import io.braid.image.ClusterImage;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.Route;
+import io.braid.controller.ErasureDecisions;
+import io.braid.image.ClusterImage;
+import io.braid.image.ErasureTarget;
+import io.braid.image.Erasures;
+import io.braid.image.TopicImage;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.TopicConfig;
+
 /**
  * Prevents status 304 for a read that may have lost records. The ETag of a read is the version for the next write, so it
  * does not change when an erasure, a deletion or compaction removes earlier records. Thread-safe.
@@ -26,7 +27,12 @@ record Revalidation(Cluster cluster) {
     Route guard(Route route) {
         return !route.method().equals("GET")
                 ? route
-                : new Route(route.method(), route.template(), route.parameters(), call -> read(call, route.handler()), route.onLoop());
+                : new Route(
+                        route.method(),
+                        route.template(),
+                        route.parameters(),
+                        call -> read(call, route.handler()),
+                        route.onLoop());
     }
 
     private CompletableFuture<Response> read(Call call, Route.Handler handler) {
@@ -34,8 +40,8 @@ record Revalidation(Cluster cluster) {
             return handler.handle(call);
         }
         return handler.handle(call).thenCompose(response -> cluster.withTopic(call, topic -> isIntact(call, topic))
-                        .exceptionally(failure -> false)
-                        .thenApply(intact -> intact ? response : Preconditions.withoutRevalidation(response)));
+                .exceptionally(failure -> false)
+                .thenApply(intact -> intact ? response : Preconditions.withoutRevalidation(response)));
     }
 
     /** Returns whether the topic has never lost a record. Call it after the read. */
@@ -50,7 +56,8 @@ record Revalidation(Cluster cluster) {
         if (mayBeErased
                 || topic.isView()
                 || topic.partitionCount() > MAX_PARTITIONS
-                || settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+                || settings.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "")
+                        .contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
             return CompletableFuture.completedFuture(false);
         }
         return new RecordSource(call.client(), topic)

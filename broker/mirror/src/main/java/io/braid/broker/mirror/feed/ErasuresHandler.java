@@ -1,8 +1,5 @@
 package io.braid.broker.mirror.feed;
 
-import io.braid.image.TopicImage;
-import io.braid.controller.ErasureDecisions;
-import java.util.Arrays;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.braid.broker.access.Caller;
@@ -11,6 +8,7 @@ import io.braid.broker.feed.SyncErasuresRequest;
 import io.braid.broker.feed.SyncErasuresResponse;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
+import io.braid.controller.ErasureDecisions;
 import io.braid.controller.Limits;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
@@ -19,9 +17,11 @@ import io.braid.image.ErasureStep;
 import io.braid.image.ErasureTarget;
 import io.braid.image.MetadataRecord.ErasureProgressed;
 import io.braid.image.Standby;
+import io.braid.image.TopicImage;
 import io.braid.image.TopicScope;
 import io.braid.protocol.text.ControlCharacters;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +50,10 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
             return CompletableFuture.completedFuture(new SyncErasuresResponse(Errors.INVALID_REQUEST));
         }
 
-        Standby standby = new Standby(request.linkId(), locationOf(request), prefixes.stream().map(TopicScope::prefix).toList());
+        Standby standby = new Standby(
+                request.linkId(),
+                locationOf(request),
+                prefixes.stream().map(TopicScope::prefix).toList());
         List<ErasureProgressed> reports = request.outcomes().stream()
                 .flatMap(outcome -> report(image, standby, outcome).stream())
                 .toList();
@@ -78,17 +81,23 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
 
         String location = locationOf(request);
         List<Standby> standbys = image.erasures().standbys();
-        Optional<Standby> known = standbys.stream().filter(one -> one.location().equals(location)).findAny();
-        List<TopicScope> scopes = new Prefixes(request.prefixes()).stream()
-                .flatMap(prefix -> Stream.concat(
-                                known.stream().flatMap(one -> one.scopes().stream()).map(TopicScope::name).filter(name -> name.startsWith(prefix)),
+        Optional<Standby> known =
+                standbys.stream().filter(one -> one.location().equals(location)).findAny();
+        List<TopicScope> scopes = new Prefixes(request.prefixes())
+                .stream()
+                        .flatMap(prefix -> Stream.concat(
+                                known.stream()
+                                        .flatMap(one -> one.scopes().stream())
+                                        .map(TopicScope::name)
+                                        .filter(name -> name.startsWith(prefix)),
                                 image.topicsAfter(TopicScope.prefix(prefix), "").stream()
-                                        .filter(topic -> !topic.internal() && node.authorizer().quietly().allowsRead(caller, topic))
+                                        .filter(topic -> !topic.internal()
+                                                && node.authorizer().quietly().allowsRead(caller, topic))
                                         .map(TopicImage::name))
-                        .reduce(ErasuresHandler::commonPrefix)
-                        .stream())
-                .map(TopicScope::prefix)
-                .toList();
+                                .reduce(ErasuresHandler::commonPrefix)
+                                .stream())
+                        .map(TopicScope::prefix)
+                        .toList();
         Standby standby = new Standby(request.linkId(), location, scopes);
         // Half of the entries remain for links with all permissions.
         boolean full = known.isEmpty() && standbys.size() >= ErasureDecisions.MAX_STANDBYS / 2;
@@ -110,7 +119,9 @@ final class ErasuresHandler extends FeedHandler<SyncErasuresRequest, SyncErasure
 
     /** The suffix depends on the link's secret id, so another client cannot report for this location. */
     private static String locationOf(SyncErasuresRequest request) {
-        String suffix = UUID.nameUUIDFromBytes(request.linkId().toString().getBytes(UTF_8)).toString().substring(24);
+        String suffix = UUID.nameUUIDFromBytes(request.linkId().toString().getBytes(UTF_8))
+                .toString()
+                .substring(24);
         return Standby.LOCATION_PREFIX + ControlCharacters.escape(request.standby()) + "/" + suffix;
     }
 

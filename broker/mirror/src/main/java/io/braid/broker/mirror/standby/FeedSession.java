@@ -1,8 +1,7 @@
 package io.braid.broker.mirror.standby;
 
-import java.util.function.IntFunction;
-import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.feed.Change;
+import io.braid.broker.feed.FeedRequest;
 import io.braid.broker.feed.TopicChangesRequest;
 import io.braid.broker.mirror.source.SourceConnector;
 import io.braid.broker.mirror.source.SourceSettings;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -50,16 +50,20 @@ record FeedSession(SourceConnector connector, FeedBrokers brokers, List<String> 
     }
 
     /** Sends one request to a source that has denied the feeds. Returns whether the source has responded. */
-    static boolean announce(NodeRuntime runtime, MirrorLink link, SourceSettings settings, IntFunction<? extends FeedRequest> request) {
+    static boolean announce(
+            NodeRuntime runtime, MirrorLink link, SourceSettings settings, IntFunction<? extends FeedRequest> request) {
         try (FeedSession session = create(runtime, link, settings)) {
-            return session.call("register the link", () -> session.brokers.announce(request).handle((response, failure) -> failure == null));
+            return session.call(
+                    "register the link",
+                    () -> session.brokers.announce(request).handle((response, failure) -> failure == null));
         }
     }
 
     private static FeedSession create(NodeRuntime runtime, MirrorLink link, SourceSettings settings) {
         SourceConnector connector = SourceConnector.withThread(
                 runtime, "braid-mirror-feed-" + link.name(), link.name(), settings, LARGE_RESPONSE_BYTES);
-        return new FeedSession(connector, new FeedBrokers(connector, link.source().clusterId()), link.prefixes());
+        return new FeedSession(
+                connector, new FeedBrokers(connector, link.source().clusterId()), link.prefixes());
     }
 
     /** Returns a request whose response has a broker's view and no topics. */

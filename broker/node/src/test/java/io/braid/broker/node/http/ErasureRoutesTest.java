@@ -1,6 +1,5 @@
 package io.braid.broker.node.http;
 
-import java.util.HashMap;
 import static io.braid.broker.node.Limit.Kind.STATE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.controller.ErasureDecisions;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -81,7 +81,8 @@ class ErasureRoutesTest {
         create(topic, Map.of("key.index", String.valueOf(indexed)));
         try (var producer = node.producer()) {
             for (String key : List.of("\"c-1\"", "c-2", "other", "c-2")) {
-                producer.send(new ProducerRecord<>(topic, key.getBytes(UTF_8), new byte[1])).get();
+                producer.send(new ProducerRecord<>(topic, key.getBytes(UTF_8), new byte[1]))
+                        .get();
             }
         }
         String body = "{\"topic\": \"" + topic + "\", \"keys\": [\"c-1\", \"c-2\", \"c-2\", {\"base64\": \"/w==\"}]}";
@@ -92,25 +93,36 @@ class ErasureRoutesTest {
         assertThat(preview.path("matchingRecords").asInt()).isEqualTo(2);
         assertThat(preview.path("unmatchedKeys")).hasToString("[\"c-1\",{\"base64\":\"/w==\"}]");
         assertThat(preview.path("matches").asText()).contains("found 2 records", "none for 'c-1'");
-        assertThat(List.of("keys", "erasedRecords", "unmatchedKeys")).map(name -> receipt.path(name).asInt()).containsExactly(3, 2, 2);
-        assertThat(http.post(PATH + "?dryRun", body).json().path("matchingRecords")).hasToString("0");
+        assertThat(List.of("keys", "erasedRecords", "unmatchedKeys"))
+                .map(name -> receipt.path(name).asInt())
+                .containsExactly(3, 2, 2);
+        assertThat(http.post(PATH + "?dryRun", body).json().path("matchingRecords"))
+                .hasToString("0");
     }
 
     @Test
     void keyIsErasedInEveryVersionOfItsSchema() throws Exception {
         for (String type : List.of("int", "long")) {
-            assertThat(http.post("/subjects/encoded-key/versions", "{\"schema\": \"\\\"" + type + "\\\"\"}").status()).isEqualTo(200);
+            assertThat(http.post("/subjects/encoded-key/versions", "{\"schema\": \"\\\"" + type + "\\\"\"}")
+                            .status())
+                    .isEqualTo(200);
             if (type.equals("int")) {
                 create("encoded", Map.of("key.schema.validation", "id"));
             }
-            String records = "{\"records\": [{\"key\": 4711, \"value\": \"private\"}, {\"key\": 4712, \"value\": \"kept\"}]}";
-            assertThat(http.post("/v1/topics/encoded/records", records).status()).isEqualTo(200);
+            String records =
+                    "{\"records\": [{\"key\": 4711, \"value\": \"private\"}, {\"key\": 4712, \"value\": \"kept\"}]}";
+            assertThat(http.post("/v1/topics/encoded/records", records).status())
+                    .isEqualTo(200);
         }
 
-        JsonNode receipt = http.post(PATH, "{\"topic\": \"encoded\", \"keys\": [4711]}").json();
+        JsonNode receipt =
+                http.post(PATH, "{\"topic\": \"encoded\", \"keys\": [4711]}").json();
 
-        assertThat(List.of("keys", "erasedRecords", "unmatchedKeys")).map(name -> receipt.path(name).asInt()).containsExactly(1, 2, 0);
-        assertThat(http.get("/v1/topics/encoded/records?from=earliest").json().findValuesAsText("value")).containsExactly("kept", "kept");
+        assertThat(List.of("keys", "erasedRecords", "unmatchedKeys"))
+                .map(name -> receipt.path(name).asInt())
+                .containsExactly(1, 2, 0);
+        assertThat(http.get("/v1/topics/encoded/records?from=earliest").json().findValuesAsText("value"))
+                .containsExactly("kept", "kept");
     }
 
     @ParameterizedTest
@@ -118,13 +130,19 @@ class ErasureRoutesTest {
     void revalidationReturnsTheRemainingRecords(String topic) throws Exception {
         String path = "/v1/topics/" + topic;
         try (Admin admin = node.admin()) {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("key.index", "true")))).all().get();
+            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of("key.index", "true"))))
+                    .all()
+                    .get();
         }
-        String records = "{\"records\": [{\"key\": \"ann\", \"value\": \"private\"}, {\"key\": \"bob\", \"value\": 1}]}";
+        String records =
+                "{\"records\": [{\"key\": \"ann\", \"value\": \"private\"}, {\"key\": \"bob\", \"value\": 1}]}";
         assertThat(http.post(path + "/records", records).status()).isEqualTo(200);
         Map<String, String> tags = new HashMap<>();
         for (String read : List.of(path + "/records?from=earliest", path + "/records?key=ann", path + "/keys/ann")) {
-            tags.put(read, await().until(() -> http.get(read), reply -> reply.status() == 200).header("etag"));
+            tags.put(
+                    read,
+                    await().until(() -> http.get(read), reply -> reply.status() == 200)
+                            .header("etag"));
             assertThat(http.get(read, "if-none-match", tags.get(read)).status()).isEqualTo(304);
         }
 
@@ -142,7 +160,9 @@ class ErasureRoutesTest {
 
     private static void create(String topic, Map<String, String> configs) throws Exception {
         try (Admin admin = node.admin()) {
-            admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1).configs(configs))).all().get();
+            admin.createTopics(List.of(new NewTopic(topic, 2, (short) 1).configs(configs)))
+                    .all()
+                    .get();
         }
     }
 

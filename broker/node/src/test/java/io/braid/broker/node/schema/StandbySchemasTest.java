@@ -1,9 +1,9 @@
 package io.braid.broker.node.schema;
 
-import io.braid.broker.node.TestMoves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.MirrorFixture;
+import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.TestSchemaTable;
 import io.braid.broker.node.Waits;
@@ -82,8 +82,9 @@ class StandbySchemasTest extends MirrorFixture {
 
         createLink("partly");
 
-        Waits.await("the source knows the link").until(() -> new TestMoves(source).image().erasures().standbys().stream()
-                .anyMatch(standby -> standby.scopes().equals(List.of(TopicScope.prefix("partly.open.")))));
+        Waits.await("the source knows the link").until(() -> new TestMoves(source)
+                .image().erasures().standbys().stream()
+                        .anyMatch(standby -> standby.scopes().equals(List.of(TopicScope.prefix("partly.open.")))));
         promote("partly", true);
         sourceAdmin.deleteAcls(List.of(deny.toFilter())).all().get();
     }
