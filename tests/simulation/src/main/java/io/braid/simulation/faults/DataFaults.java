@@ -47,6 +47,7 @@ public final class DataFaults extends Actor implements Workload {
                 }),
                 outages.lastToStop("late mount of the last in-sync replica", 3, this::unmount),
                 outages.lastToStop("corrupt the last in-sync replica", 3, this::corruptRecords),
+                outages.lastToStop("delete a segment of the last in-sync replica", 3, this::deleteSegment),
                 outages.overlapping("corrupt cached records", 10, this::corruptRecords),
                 outages.overlapping("corrupt stored records", 4, (machine, random) -> {
                     shutDown(machine, random);
@@ -85,6 +86,23 @@ public final class DataFaults extends Actor implements Workload {
             machine.disk.onFilesDeleted();
             machine.corruptShards.add(DiskFaults.shardOf(shard));
             cluster.copies.onDeleted(machine, DiskFaults.shardOf(shard));
+        }
+        return machine::start;
+    }
+
+    /** Leaves a gap that the stopped node cannot fill in place. Its recovery reveals the lost entries. */
+    private SimProcess.Task deleteSegment(Machine machine, SeededRandom random) throws IOException {
+        for (Path shard : someShards(machine, random)) {
+            List<Path> files = DiskFaults.find(shard, ".*\\.log");
+            if (!files.isEmpty()) {
+                Path file = random.pick(files);
+                world.log("delete " + file);
+                Files.delete(file);
+                DurableFiles.force(shard);
+                cluster.recordsCorrupted = true;
+                machine.corruptShards.add(DiskFaults.shardOf(shard));
+                cluster.copies.onDamaged(machine, DiskFaults.shardOf(shard));
+            }
         }
         return machine::start;
     }
