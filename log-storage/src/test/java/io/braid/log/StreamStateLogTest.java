@@ -1,5 +1,6 @@
 package io.braid.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.config.LogFormats;
@@ -94,7 +95,10 @@ class StreamStateLogTest extends CompactedLog {
         for (int sequence = 0; sequence < 100; sequence++) {
             change(
                     0,
-                    StreamChange.of(new NamedProducer(random.nextInt(8), 0, sequence), null, false),
+                    StreamChange.of(
+                            new NamedProducer(random.nextInt(8), 0, sequence),
+                            sequence % 30 == 0 ? ("%0100d".formatted(sequence)).getBytes(UTF_8) : null,
+                            false),
                     random.ints(1 + random.nextInt(3), 0, 4)
                             .mapToObj(key -> record("k" + key, "v"))
                             .toList());
@@ -113,6 +117,14 @@ class StreamStateLogTest extends CompactedLog {
                         .allMatch(batch -> batch.isValid());
             }
         }
+    }
+
+    @Test
+    void linkCarriesTheStreamSeqOfADeletedBatch() {
+        change(0, StreamChange.of(null, new byte[] {'m'}, false));
+        change(0, StreamChange.NONE);
+
+        assertThat(StreamState.NONE.after(view(0).streamCarrier(1).orElseThrow(), 0).streamSeq()).containsExactly('m');
     }
 
     private void changeRandomly(Random random) {

@@ -1,5 +1,6 @@
 package io.braid.log.table;
 
+import java.util.Arrays;
 import io.braid.log.state.StateValue;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.stream.NamedProducer;
@@ -77,6 +78,7 @@ public record StreamState(
     public boolean dependsOn(StreamChange change) {
         NamedProducer sender = change.producer();
         return change.has(StreamChange.CLOSES | StreamChange.INITIAL)
+                || (streamSeq.length > 0 && Arrays.equals(streamSeq, change.streamSeq()))
                 || (sender != null
                         && producer(sender.id()).map(sender::equals).orElse(sender.epoch() == forgottenEpoch));
     }
@@ -160,6 +162,7 @@ public record StreamState(
     /**
      * Returns the part of this state that is known to stem from deleted batches. A standby can be promoted before it has the
      * remaining ones, and must not take their retries for duplicates. Until it has them, its producers have the unknown sequence -1.
+     * The stream sequence may stem from a deleted batch, so it applies until a copied batch replaces it.
      */
     public StreamState forLink(long logStartOffset, long endOffset) {
         List<NamedProducer> recent =
@@ -172,7 +175,7 @@ public record StreamState(
                         -1,
                         expiresAtMs,
                         0,
-                        NONE.streamSeq,
+                        streamSeq,
                         recent.stream()
                                 .map(one -> new NamedProducer(one.id(), one.epoch(), -1))
                                 .toList(),

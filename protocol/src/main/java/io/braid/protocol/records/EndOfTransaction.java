@@ -1,5 +1,6 @@
 package io.braid.protocol.records;
 
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -14,8 +15,10 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * </pre>
  */
 public final class EndOfTransaction {
-    private static final int TIMESTAMP_DELTA = BatchHeader.SIZE + 2;
-    private static final int TYPE = BatchHeader.SIZE + 7;
+    /** The distance from the offset delta to the type. */
+    private static final int TYPE = 4;
+
+    private static final int MAX_LENGTH_BYTES = 2;
     private static final int KEY_BYTES = 4;
     private static final short COMMIT = 1;
 
@@ -37,27 +40,31 @@ public final class EndOfTransaction {
     /** Returns whether a complete control batch has the layout that {@link #commits} requires. */
     public static boolean isMarker(ByteBuffer buffer, int batch) {
         int end = batch + BatchHeader.sizeInBytes(buffer, batch);
-        int at = batch + TIMESTAMP_DELTA;
-        while (at < end && buffer.get(at) < 0) {
-            at++;
-        }
-        int type = at + TYPE - TIMESTAMP_DELTA;
+        int first = batch + BatchHeader.SIZE;
+        int attributes = afterVarint(buffer, first, end);
+        int at = afterVarint(buffer, attributes + 1, end);
         return BatchHeader.count(buffer, batch) == 1
                 && BatchHeader.compression(buffer, batch) == 0
-                && type + Short.BYTES <= end
-                && buffer.get(batch + BatchHeader.SIZE) == 2 * (end - batch - BatchHeader.SIZE - 1)
-                && buffer.get(at + 1) == 0
-                && buffer.get(at + 2) == 2 * KEY_BYTES
-                && (buffer.getShort(type) & ~COMMIT) == 0;
+                && at + TYPE + Short.BYTES <= end
+                && attributes - first <= MAX_LENGTH_BYTES
+                && ByteUtils.readVarint(buffer.slice(first, attributes - first)) == end - attributes
+                && buffer.get(at) == 0
+                && buffer.get(at + 1) == 2 * KEY_BYTES
+                && (buffer.getShort(at + TYPE) & ~COMMIT) == 0;
     }
 
     /** Returns whether a transaction marker, which must have its record, is a commit. */
     public static boolean commits(ByteBuffer buffer, int batch) {
-        // The timestamp delta, a varint, takes more than one byte once compaction has set a delete horizon.
-        int shift = 0;
-        while (buffer.get(batch + TIMESTAMP_DELTA + shift) < 0) {
-            shift++;
+        // A stream's change can lengthen the record's length, and a delete horizon lengthens the timestamp delta.
+        int attributes = afterVarint(buffer, batch + BatchHeader.SIZE, buffer.limit());
+        return buffer.getShort(afterVarint(buffer, attributes + 1, buffer.limit()) + TYPE) == COMMIT;
+    }
+
+    private static int afterVarint(ByteBuffer buffer, int start, int end) {
+        int at = start;
+        while (at < end && buffer.get(at) < 0) {
+            at++;
         }
-        return buffer.getShort(batch + TYPE + shift) == COMMIT;
+        return at + 1;
     }
 }

@@ -210,10 +210,7 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
         return asMarker(marker, timestampMs);
     }
 
-    /**
-     * Returns a commit marker with this change, which every consumer skips. It omits the stream sequence, which a closed stream
-     * no longer needs, because a marker's record must be shorter than 64 bytes.
-     */
+    /** Returns a commit marker with this change, which every consumer skips. A closed stream needs no stream sequence. */
     public ByteBuffer marker(long timestampMs) {
         return asMarker(with(NO_MESSAGES).recordOfMarker(timestampMs), timestampMs);
     }
@@ -221,7 +218,7 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
     private ByteBuffer recordOfMarker(long timestampMs) {
         byte[] commitKey = {0, 0, 0, 1};
         byte[] versionAndCoordinatorEpoch = new byte[Short.BYTES + Integer.BYTES];
-        return new StreamChange(flags, producer, expiresAtMs, EMPTY)
+        return new StreamChange(flags, producer, expiresAtMs, has(CLOSES) ? EMPTY : streamSeq)
                 .batch(
                         MARKER_PRODUCER_ID,
                         (short) 0,

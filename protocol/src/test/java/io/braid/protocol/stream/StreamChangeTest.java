@@ -58,6 +58,19 @@ class StreamChangeTest {
     }
 
     @Test
+    void markerForARemovedBatchKeepsEveryStreamSeq() {
+        for (int length = 1; length <= StreamChange.MAX_STREAM_SEQ_BYTES; length++) {
+            StreamChange change = StreamChange.of(CLOSE.producer(), new byte[length], false);
+
+            ByteBuffer marker = change.markerFor(change.batch(5, (short) 0, RECORDS), 0);
+
+            assertThat(EndOfTransaction.isMarker(marker, 0)).isTrue();
+            assertThat(EndOfTransaction.commits(marker, 0)).isTrue();
+            assertThat(StreamChange.in(marker, 0)).usingRecursiveComparison().isEqualTo(change);
+        }
+    }
+
+    @Test
     void forwardedHeaderChangesNothing() {
         List<SimpleRecord> forwarded = new ArrayList<>();
         MemoryRecords.readableRecords(CLOSE.batch(5, (short) 0, RECORDS))
