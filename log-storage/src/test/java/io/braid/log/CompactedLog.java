@@ -1,5 +1,7 @@
 package io.braid.log;
 
+import io.braid.log.disk.DurableFiles;
+import java.nio.file.Files;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.compact.CompactionLimits;
 import io.braid.log.compact.CompactionPolicy;
@@ -121,6 +123,16 @@ abstract class CompactedLog {
 
     static SimpleRecord record(String key, String value) {
         return Keyed.record(1000, key, value);
+    }
+
+    void removeCheckpoints() throws IOException {
+        log.close();
+        for (Path path : DurableFiles.list(shard())) {
+            if (path.getFileName().toString().startsWith("checkpoint")) {
+                Files.delete(path);
+            }
+        }
+        log.open();
     }
 
     Path shard() {

@@ -309,16 +309,6 @@ class CompactionTest extends CompactedLog {
         assertThat(records(0)).containsExactly("2:a=2", "3:b=2");
     }
 
-    private void removeCheckpoints() throws IOException {
-        log.close();
-        for (Path path : DurableFiles.list(shard())) {
-            if (path.getFileName().toString().startsWith("checkpoint")) {
-                Files.delete(path);
-            }
-        }
-        log.open();
-    }
-
     private void appendInTransaction(long producer, int sequence, SimpleRecord... records) {
         long offset = log.log.partitions().nextOffset(row(0));
         append(0, Batches.idempotent(offset, 0, producer, (short) 0, sequence, true, records));

@@ -127,6 +127,52 @@ class StreamStateLogTest extends CompactedLog {
         assertThat(StreamState.NONE.after(view(0).streamCarrier(1).orElseThrow(), 0).streamSeq()).containsExactly('m');
     }
 
+    @Test
+    void compactedStreamKeepsItsStateWithoutCheckpoints() throws IOException {
+        change(0, StreamChange.initial(5000, false));
+        change(0, StreamChange.of(new NamedProducer(1, 0, 0), new byte[] {'m'}, false));
+        change(0, StreamChange.NONE);
+        change(0, StreamChange.of(null, null, true));
+        compact();
+        StreamState before = states().get(0);
+
+        removeCheckpoints();
+
+        assertThat(states().get(0)).usingRecursiveComparison().ignoringFields("flags").isEqualTo(before);
+        assertThat(states().get(0).isInitialized()).isTrue();
+        assertThat(states().get(0).lacksStreamSeq()).isFalse();
+    }
+
+    @Test
+    void recoveryWithoutCheckpointsMarksOnlyThePartitionsThatLackBatches() throws IOException {
+        change(0, StreamChange.of(new NamedProducer(1, 7, 0), new byte[] {'m'}, false));
+        log.log.rollActive();
+        change(0, StreamChange.NONE);
+        change(1, StreamChange.of(new NamedProducer(1, 7, 0), new byte[] {'m'}, false));
+        EntryBatch entries = new EntryBatch();
+        entries.addLogStart(COMPACTED, 1, 0, 0, 1);
+        log.append(entries);
+        log.reopen();
+        log.log.onCommitted(log.log.nextLsn());
+        log.log.rewriteBelow(log.log.nextLsn());
+        for (int round = 0; round < 40; round++) {
+            log.nowMs += 120_000;
+            log.maintain();
+        }
+        assertThat(log.log.startLsn()).isPositive();
+        StreamState complete = states().get(1);
+
+        removeCheckpoints();
+
+        assertThat(log.log.damage().needsCopy()).isTrue();
+        log.reopen();
+        assertThat(states().get(0).lacksStreamSeq()).isTrue();
+        assertThat(states().get(0).forgottenEpoch()).isGreaterThan(7);
+        assertThat(states().get(1)).usingRecursiveComparison().isEqualTo(complete);
+        change(0, StreamChange.of(null, new byte[] {'n'}, false));
+        assertThat(states().get(0).lacksStreamSeq()).isFalse();
+    }
+
     private void changeRandomly(Random random) {
         for (int i = 0; i < 4; i++) {
             int partition = random.nextInt(2);

@@ -51,6 +51,10 @@ public final class DeletedRanges {
         return stored;
     }
 
+    boolean isEmpty() {
+        return ranges.isEmpty();
+    }
+
     /** Adds a range, and returns whether a part of it is new. */
     public boolean add(long fromLsn, long toLsn) {
         Map.Entry<Long, Long> before = ranges.floorEntry(fromLsn);

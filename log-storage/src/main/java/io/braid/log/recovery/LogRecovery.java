@@ -1,5 +1,6 @@
 package io.braid.log.recovery;
 
+import io.braid.log.table.StateRebuild;
 import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.IoTask;
@@ -175,6 +176,11 @@ public final class LogRecovery {
         segments.archive(archived.archive().belowFrontier(), archived.archive().compacted());
         tables.compactedEnds(new CurrentCompactedEnds(segments));
         boolean replaysAll = from.lsn() == 0;
+        DeletedRanges deleted = new DeletedRanges(context);
+        if (replaysAll && hasRemovedEntries(deleted)) {
+            context.onCopies(); // Only the newest checkpoints hold stream state.
+            tables.startRebuild(new CurrentCompactedEnds(segments), context.clock().wallMs());
+        }
         if (replaysAll) {
             SortedReplay.replayCompacted(segments.compacted(), tables, false, logTag, spill);
         }
@@ -202,13 +208,14 @@ public final class LogRecovery {
         archived.finish(tables);
         checkFlushedEnd(nextLsn);
         int nextOrdinal = nextOrdinal(nextLsn);
-        DeletedRanges deleted = new DeletedRanges(context);
         dead.forEach(segment -> deleted.add(segment.firstLsn(), segment.endLsn()));
         addLost(findLostSegments(deleted, nextLsn, nextOrdinal));
         GapMarker.reconcile(files.directory(), archived.archive().state().frontierLsn(), nextLsn, report);
         if (deleted.isStored()) {
             deleted.save();
         }
+        Optional<String> damage = damage(nextLsn);
+        tables.endRebuild();
         long elapsedNs = context.clock().nowNs() - started;
         context.events().onRecovered(context.shard(), nextLsn, replay.entries(), replay.bytes(), elapsedNs);
         return new Recovered(
@@ -219,14 +226,25 @@ public final class LogRecovery {
                 replay.bytes(),
                 manifest,
                 report.lost(),
-                damage(nextLsn),
+                damage,
                 deleted,
                 archived.archive());
     }
 
+    /** Distinguishes a log that has lost its checkpoints from a new one. A log without the stored ranges predates stream state. */
+    private boolean hasRemovedEntries(DeletedRanges deleted) {
+        return deleted.isStored()
+                && (!deleted.isEmpty()
+                        || !manifest.segments().isEmpty()
+                        || archived.archive().state().frontierLsn() > 0);
+    }
+
     private Optional<String> damage(long nextLsn) {
-        if (rejectedCheckpoint && from.lsn() == 0 && segments.startLsn(nextLsn) > 0) {
-            return Optional.of("all checkpoints were corrupt, and the log no longer has the entries that rebuild them");
+        boolean lostCheckpoints = tables.rebuild().isPresent() || (rejectedCheckpoint && from.lsn() == 0);
+        if ((lostCheckpoints && segments.startLsn(nextLsn) > 0)
+                || tables.rebuild().filter(StateRebuild::isIncomplete).isPresent()) {
+            return Optional.of(
+                    "all checkpoints were corrupt or missing, and the log no longer has the entries that rebuild them");
         }
         return report.lost()
                 .filter(gap -> gap.toLsn() > gap.fromLsn())

@@ -156,6 +156,9 @@ public final class SortedReplay {
                         CopyState before = tables.partitions.copy(row);
                         tables.partitions.setCopy(row, before.withSortedBatch(batch, 0, sourceEpoch(batch)));
                     }
+                    if (!knownOnly) {
+                        tables.rebuild().ifPresent(rebuild -> rebuild.onCompactedBatch(row, batch));
+                    }
                     if (row >= 0) {
                         applyCompacted(tables, row, batch, isCopy(batch));
                     }

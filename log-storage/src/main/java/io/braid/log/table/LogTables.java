@@ -1,5 +1,6 @@
 package io.braid.log.table;
 
+import java.util.Optional;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
@@ -47,6 +48,9 @@ public final class LogTables implements AutoCloseable {
     private Changes flushing = new Changes(0, 0, 0, 0);
     private Changes flushed = flushing;
     private boolean closed;
+
+    /** Null except during a recovery that has lost the checkpoints. */
+    private StateRebuild rebuild;
 
     /** The counters of changes at one moment. */
     private record Changes(long partitions, long producers, long aborts, long streamBytes) {}
@@ -101,6 +105,19 @@ public final class LogTables implements AutoCloseable {
     /** Sets the source of compacted end offsets, which apply to the aborted transactions that are loaded from runs. */
     public void compactedEnds(CompactedEnds ends) {
         loader.use(ends);
+    }
+
+    /** Treats gaps in the offsets as lost state until {@link #endRebuild}. */
+    public void startRebuild(CompactedEnds ends, long wallMs) {
+        rebuild = new StateRebuild(partitions, ends, wallMs);
+    }
+
+    public Optional<StateRebuild> rebuild() {
+        return Optional.ofNullable(rebuild);
+    }
+
+    public void endRebuild() {
+        rebuild = null;
     }
 
     /** Returns the memory of the cached rows, without free rows. */
@@ -252,11 +269,13 @@ public final class LogTables implements AutoCloseable {
     }
 
     private void extend(int row, ByteBuffer buffer, int at) {
-        partitions.setNextOffset(row, BatchHeader.lastOffset(buffer, at) + 1);
-        partitions.addBytes(row, BatchHeader.sizeInBytes(buffer, at));
-        if (StreamChange.isFlagged(buffer, at)) {
+        if (rebuild != null) {
+            rebuild.onBatch(row, buffer, at);
+        } else if (StreamChange.isFlagged(buffer, at)) {
             partitions.setStream(row, partitions.stream(row).after(buffer, at));
         }
+        partitions.setNextOffset(row, BatchHeader.lastOffset(buffer, at) + 1);
+        partitions.addBytes(row, BatchHeader.sizeInBytes(buffer, at));
     }
 
     /**
@@ -314,6 +333,9 @@ public final class LogTables implements AutoCloseable {
         long old = partitions.logStartOffset(row);
         if (newLogStart <= old) {
             return;
+        }
+        if (rebuild != null) {
+            rebuild.onSkipTo(row, newLogStart);
         }
         partitions.setLogStartOffset(row, newLogStart);
         long next = partitions.nextOffset(row);

@@ -14,7 +14,7 @@ import java.util.Optional;
  * The result of all {@link StreamChange}s of a partition. It is stored with the partition's offsets, and so outlives the records.
  * Immutable.
  *
- * @param flags {@link #INITIALIZED} and {@link #CLOSED_BY_PRODUCER}
+ * @param flags {@link #INITIALIZED}, {@link #CLOSED_BY_PRODUCER}, {@link #REBUILT} and {@link #LACKS_STREAM_SEQ}
  * @param closedAt the final offset, or -1 while the stream is open
  * @param expiresAtMs the fixed expiry time, or -1
  * @param usedUntilMs an upper bound of the time of the last use, or 0 if the time to live has not started
@@ -44,6 +44,9 @@ public record StreamState(
     /** Appears only in the encoded flags. */
     private static final int HAS_FORGOTTEN = 4;
 
+    private static final int REBUILT = 8;
+    private static final int LACKS_STREAM_SEQ = 16;
+
     /** Half of the valid epochs. Above it, {@link #forgottenEpoch} rises only by one, so that no client can exhaust the epochs. */
     private static final long MAX_EPOCH_JUMP = 1L << 52;
 
@@ -58,6 +61,16 @@ public record StreamState(
 
     public boolean isInitialized() {
         return (flags & INITIALIZED) != 0;
+    }
+
+    /** Returns whether a recovery has derived the partition's producers from an incomplete sequence of batches. */
+    public boolean isRebuilt() {
+        return (flags & REBUILT) != 0;
+    }
+
+    /** Returns whether a batch that a recovery lacked may have had a later stream sequence. */
+    public boolean lacksStreamSeq() {
+        return (flags & LACKS_STREAM_SEQ) != 0;
     }
 
     public boolean wasClosedBy(NamedProducer producer) {
@@ -92,6 +105,25 @@ public record StreamState(
         return new StreamState(flags, closedAt, expiresAtMs, timeMs, streamSeq, producers, forgottenEpoch);
     }
 
+    StreamState rebuilt() {
+        return new StreamState(flags | REBUILT, closedAt, expiresAtMs, usedUntilMs, streamSeq, producers, forgottenEpoch);
+    }
+
+    /**
+     * Returns the state after batches whose changes are unknown. They may stem from any producer, so all epochs up to the
+     * current time count as forgotten. That covers counters and start times.
+     */
+    public StreamState afterMissingBatches(long wallMs) {
+        return new StreamState(
+                flags | REBUILT | LACKS_STREAM_SEQ,
+                closedAt,
+                expiresAtMs,
+                usedUntilMs,
+                streamSeq,
+                List.of(),
+                Math.max(wallMs, forgottenEpochFrom(0)));
+    }
+
     /** Returns the state after a flagged batch. Replaying any suffix of a partition's batches yields the same state again. */
     public StreamState after(ByteBuffer buffer, int batch) {
         int bodyBytes = BatchHeader.sizeInBytes(buffer, batch) - BatchHeader.SIZE;
@@ -113,7 +145,7 @@ public record StreamState(
                 && producers.size() >= MAX_PRODUCERS
                 && producer(change.producer().id()).isEmpty();
         return new StreamState(
-                flags
+                (change.streamSeq().length > 0 ? flags & ~LACKS_STREAM_SEQ : flags)
                         | (change.has(StreamChange.INITIAL) ? INITIALIZED : 0)
                         | (closes && change.producer() != null ? CLOSED_BY_PRODUCER : 0),
                 closes ? StreamChange.closedAt(buffer, batch) : closedAt,
@@ -171,7 +203,7 @@ public record StreamState(
         return logStartOffset == endOffset || (isClosed() && closedAt < logStartOffset)
                 ? new StreamState(flags, closedAt, expiresAtMs, 0, streamSeq, recent, forgotten)
                 : new StreamState(
-                        flags & INITIALIZED,
+                        flags & ~CLOSED_BY_PRODUCER,
                         -1,
                         expiresAtMs,
                         0,

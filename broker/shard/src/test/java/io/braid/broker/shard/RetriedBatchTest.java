@@ -1,5 +1,6 @@
 package io.braid.broker.shard;
 
+import io.braid.log.table.StreamState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.replica.PartitionAppend;
@@ -26,6 +27,23 @@ class RetriedBatchTest {
                 shard.assign(ManualShard.assignment(1, epoch, 1));
                 assertThat(send(shard, 6 + epoch)).isEqualTo(Errors.NONE);
             }
+        }
+    }
+
+    @Test
+    void retryThatARebuiltLogCannotDecideFailsWithoutInvitingADuplicate(@TempDir Path dir) throws Exception {
+        try (ManualShard shard = new ManualShard(dir, 1)) {
+            shard.assign(ManualShard.assignment(1, 0, 1));
+            send(shard, 5);
+            assertThat(send(shard, 5)).isEqualTo(Errors.NONE);
+            assertThat(send(shard, 6)).isEqualTo(Errors.NONE);
+            shard.host.deletions().moveLogStart(TestBatches.TOPIC, 0, 2, shard.nowMs, (error, offset) -> {});
+            int row = shard.host.replica().find(TestBatches.TOPIC, 0);
+            shard.host.log().partitions().setStream(row, StreamState.NONE.afterMissingBatches(1));
+
+            assertThat(send(shard, 4)).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+            assertThat(send(shard, 5)).isEqualTo(Errors.NONE);
+            assertThat(send(shard, 9)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
         }
     }
 

@@ -122,7 +122,16 @@ final class StreamResponses {
                                 Errors.PRODUCER_FENCED.name(),
                                 "a producer with the same Producer-Id has the later epoch " + epoch)
                         .with("producer-epoch", Long.toString(epoch));
-            case UNKNOWN_PRODUCER -> ProducerHeaders.unknownProducer(FORBIDDEN, epoch);
+            case UNKNOWN_PRODUCER ->
+                producer.isPresent()
+                        ? ProducerHeaders.unknownProducer(FORBIDDEN, epoch)
+                        : new HttpError(
+                                        CONFLICT,
+                                        "UNKNOWN_STREAM_SEQ",
+                                        "the stream's last Stream-Seq was lost with the checkpoints of its log; if your data is"
+                                                + " not stored yet, send it with a Producer-Id and a Producer-Epoch above "
+                                                + epoch)
+                                .with("producer-epoch", Long.toString(epoch));
             case EPOCH_NOT_AT_ZERO ->
                 HttpError.invalid("a new Producer-Epoch must start with Producer-Seq 0, not " + received);
             case SEQUENCE_GAP ->

@@ -1,5 +1,6 @@
 package io.braid.broker.shard.replica;
 
+import io.braid.log.table.PartitionKey;
 import io.braid.broker.shard.replica.RejectedBatches.Admission;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
@@ -234,12 +235,24 @@ final class BatchStaging {
             if (own && (!unclear || SequenceCheck.isWithin(oldest, newest, firstSequence, lastSequence))) {
                 // If the search gave up, the client receives a success with an unknown offset.
                 duplicate(append, row, original.getAsLong());
+            } else if (unclear && SequenceCheck.isShortlyAfter(newest, lastSequence) && hasDerivedProducers(row)) {
+                // After OUT_OF_ORDER_SEQUENCE_NUMBER, the client would send the batch again in a new epoch.
+                append.fail(
+                        Errors.UNKNOWN_SERVER_ERROR,
+                        "sequence " + firstSequence + " of producer " + producerId + " may have been stored and removed"
+                                + " before the partition was moved or rebuilt; send its records again only if a duplicate is acceptable");
             } else {
                 outOfOrder(append, producerId, firstSequence, "after " + newest);
             }
         } catch (IOException e) {
             append.fail(Errors.KAFKA_STORAGE_ERROR, e.getMessage());
         }
+    }
+
+    /** Returns whether the log may have learned the partition's producers from only some of their batches. */
+    private boolean hasDerivedProducers(int row) {
+        return store.partitions().partition(row) >= PartitionKey.FIRST_MOVED
+                || store.partitions().stream(row).isRebuilt();
     }
 
     /** Completes a duplicate. The original may be uncommitted, so the response waits for all earlier appends. */

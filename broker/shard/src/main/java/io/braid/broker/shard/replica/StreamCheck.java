@@ -77,9 +77,14 @@ public record StreamCheck(StreamChange change, long ttlMs, boolean mayExpire, lo
             boolean repeated = producer == null ? change.has(StreamChange.NO_MESSAGES) : state.wasClosedBy(producer);
             return repeated ? Outcome.DUPLICATE : Outcome.CLOSED;
         }
-        boolean stale =
-                change.streamSeq().length > 0 && Arrays.compareUnsigned(change.streamSeq(), state.streamSeq()) <= 0;
-        return outcome == Outcome.ACCEPTED && stale ? Outcome.STALE_STREAM_SEQ : outcome;
+        if (outcome != Outcome.ACCEPTED || change.streamSeq().length == 0) {
+            return outcome;
+        }
+        if (Arrays.compareUnsigned(change.streamSeq(), state.streamSeq()) <= 0) {
+            return Outcome.STALE_STREAM_SEQ;
+        }
+        // Only a producer's sequence proves that the append is new, and it can restart the stream sequence.
+        return state.lacksStreamSeq() && producer == null ? Outcome.UNKNOWN_PRODUCER : outcome;
     }
 
     private Outcome decide(NamedProducer sent, StreamState state) {

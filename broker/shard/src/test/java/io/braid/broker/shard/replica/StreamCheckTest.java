@@ -58,6 +58,22 @@ class StreamCheckTest {
         assertThat(new StreamCheck(change, -1, false, 0).decide(state)).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "-1, '', ACCEPTED",
+        "-1, m, UNKNOWN_PRODUCER",
+        "0, '', UNKNOWN_PRODUCER",
+        "1000, m, UNKNOWN_PRODUCER",
+        "1001, m, ACCEPTED"
+    })
+    void rebuiltStreamRejectsTheAppendsThatItCannotCheck(long epoch, String streamSeq, Outcome expected) {
+        StreamState rebuilt = withProducers(LongStream.of(0)).afterMissingBatches(1000);
+        StreamChange change = StreamChange.of(
+                epoch < 0 ? null : new NamedProducer(0, epoch, 0), streamSeq.getBytes(StandardCharsets.UTF_8), false);
+
+        assertThat(new StreamCheck(change, -1, false, 0).decide(rebuilt)).isEqualTo(expected);
+    }
+
     /** The link's first batch names 32 of the 33 producers, whose id is their epoch. */
     @ParameterizedTest
     @CsvSource({
