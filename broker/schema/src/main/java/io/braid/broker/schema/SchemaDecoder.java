@@ -9,6 +9,11 @@ public interface SchemaDecoder {
         return true;
     }
 
+    /** Returns true only if every schema describes JSON objects. */
+    default boolean hasOnlyObjects() {
+        return false;
+    }
+
     /** Returns false to treat data with this id as unrelated binary data. */
     default boolean recognizes(SchemaId id) {
         return true;

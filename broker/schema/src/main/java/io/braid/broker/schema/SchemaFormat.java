@@ -1,5 +1,6 @@
 package io.braid.broker.schema;
 
+import com.fasterxml.jackson.core.JsonParser;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -64,6 +65,26 @@ public enum SchemaFormat {
                     SchemaLimits.MAX_SCHEMA_BYTES));
         }
         return new ParsedSchema(this, guard(() -> codec(text, references)), (int) sizeBytes);
+    }
+
+    /** Returns true only if all valid data of a stored schema decodes to a JSON object. Reads just the start of most schemas. */
+    public boolean describesObjects(String text) {
+        if (this == PROTOBUF) {
+            return !text.contains("package google.protobuf"); // Well-known types can decode to any JSON value.
+        }
+        try (JsonParser in = JsonCodec.FACTORY.createParser(text)) {
+            in.nextToken();
+            for (String field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
+                String value = in.nextTextValue();
+                if (field.equals("type")) {
+                    return (this == AVRO ? "record" : "object").equals(value);
+                }
+                in.skipChildren();
+            }
+            return false;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private Codec codec(String text, Map<String, String> references) throws IOException {

@@ -46,6 +46,11 @@ final class BuiltInDecoder implements SchemaDecoder {
     }
 
     @Override
+    public boolean hasOnlyObjects() {
+        return schemas.registry().hasOnlyObjects();
+    }
+
+    @Override
     public boolean recognizes(SchemaId id) {
         return explicit || find(schemas.registry().table(), id).isPresent();
     }

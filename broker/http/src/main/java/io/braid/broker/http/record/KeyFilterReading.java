@@ -22,25 +22,12 @@ final class KeyFilterReading {
         this.startNs = call.client().runtime().nowNs();
     }
 
-    /**
-     * Returns the page, or empty if only a scan can find the records.
-     *
-     * @param mayBeEncoded whether the filter could also match the decoded form of other keys. The index is then used only
-     *     if the topic has the key as it is written in the filter
-     * @param readings limits the reads that are not small
-     */
-    CompletableFuture<Optional<Response>> read(boolean mayBeEncoded, ConcurrencyLimiter readings) {
-        return step(KeySource.SMALL_BYTES).thenCompose(first -> {
-            if (mayBeEncoded && !scan.hasFoundKey()) {
-                return scan.keyExists()
-                        .thenCompose(exists ->
-                                exists ? finish(readings) : CompletableFuture.completedFuture(Optional.empty()));
-            }
-            return finish(readings);
-        });
+    /** @param readings limits the reads that are not small */
+    CompletableFuture<Response> read(ConcurrencyLimiter readings) {
+        return step(KeySource.SMALL_BYTES).thenCompose(first -> finish(readings));
     }
 
-    private CompletableFuture<Optional<Response>> finish(ConcurrencyLimiter readings) {
+    private CompletableFuture<Response> finish(ConcurrencyLimiter readings) {
         return isComplete()
                 ? respond()
                 : readings.submit(call.holder(), this::readRest).thenCompose(done -> respond());
@@ -66,8 +53,7 @@ final class KeyFilterReading {
                 || call.client().runtime().nowNs() - startNs > RecordReading.MAX_NS;
     }
 
-    private CompletableFuture<Optional<Response>> respond() {
-        return page.toTaggedResponse(scan.positions(), scan.cursor(), scan.coverage(), -1)
-                .thenApply(Optional::of);
+    private CompletableFuture<Response> respond() {
+        return page.toTaggedResponse(scan.positions(), scan.cursor(), scan.coverage(), -1);
     }
 }

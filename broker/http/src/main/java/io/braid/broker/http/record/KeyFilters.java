@@ -25,7 +25,8 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return KeyScan.open(new KeySource(call), source, query, decoder, false)
-                .thenCompose(scan -> new KeyFilterReading(call, scan, query).read(mayBeEncoded(), readings))
+                .thenCompose(scan -> new KeyFilterReading(call, scan, query).read(readings))
+.thenApply(Optional::of)
                 .exceptionally(KeyFilters::scanInstead);
     }
 
@@ -34,10 +35,8 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return KeyScan.open(new KeySource(call), source, query, decoder, true)
-                .thenCompose(scan -> scan.keyExists()
-                        .thenApply(exists -> exists || !mayBeEncoded()
-                                ? Optional.<EventFeed>of(new KeyFeed(scan, call.client(), query, live))
-                                : Optional.<EventFeed>empty()))
+                .thenCompose(scan -> scan.requireIndex()
+.thenApply(ready -> Optional.<EventFeed>of(new KeyFeed(scan, call.client(), query, live))))
                 .exceptionally(KeyFilters::scanInstead);
     }
 
@@ -69,25 +68,16 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
                     case KEY_CURSOR -> !query.start().fromSource();
                     case LATEST, CURSOR -> false;
                 };
-        ClusterImage image = cluster.image();
         return start
                 && query.filter().exactKey().isPresent()
                 && decoder.display().keys() == RecordDisplay.KeyFormat.TEXT
                 && cluster.hasKeyIndex(source.topic())
-                && !(decoder.isActive() && hasKeySchema(image, source.topic()));
+                && !mayBeEncoded();
     }
 
-    private static boolean hasKeySchema(ClusterImage image, TopicImage topic) {
-        String subject = RecordPart.KEY
-                .configuredSubject(image.settings(topic))
-                .orElse(RecordPart.KEY.defaultSubject(topic.name()));
-        return image.schemas().subject(subject).isPresent()
-                || RecordPart.KEY.strategy(image.settings(topic)) != RecordPart.KEY.strategy(Map.of());
-    }
-
-    /** Returns whether the filter could match a key that has a schema of another subject, or Kafka Connect's envelope. */
+    /** Returns whether the filter could match a key that has a schema, or Kafka Connect's envelope. */
     private boolean mayBeEncoded() {
-        return decoder.isActive()
+        return decoder.mayDecodeTo(query.filter().exactKey().orElseThrow())
                 || (decoder.display().payloads()
                         && ValueFormat.JSON.isJson(call.query().text("key", "")));
     }

@@ -111,10 +111,9 @@ final class KeyScan {
                         decoder::runFilter);
     }
 
-    /** Returns whether any partition has a record with exactly this key. Fails if the index cannot be used. */
-    CompletableFuture<Boolean> keyExists() {
-        return source.read(KeyQuery.latest(topic.name(), List.of(key)))
-                .thenApply(result -> !result.page().records().isEmpty());
+    /** Fails if the index cannot be used. */
+    CompletableFuture<?> requireIndex() {
+        return source.read(KeyQuery.latest(topic.name(), List.of(key)));
     }
 
     /** Reads the next records, and passes the matching ones to a sink until it returns false. */
@@ -202,10 +201,6 @@ final class KeyScan {
     /** Returns whether another step would find nothing now. */
     boolean isDone() {
         return exhausted || (!ends.isEmpty() && next.equals(ends));
-    }
-
-    boolean hasFoundKey() {
-        return scannedRecords > 0;
     }
 
     long scannedBytes() {

@@ -117,6 +117,11 @@ final class RecordDecoder {
         return registry.isPresent() && registry.get().isActive();
     }
 
+    /** Returns whether a schema could decode a key to a string that starts with these bytes. */
+    boolean mayDecodeTo(byte[] start) {
+        return isActive() && (start.length == 0 || start[0] == '{' || !registry.get().hasOnlyObjects());
+    }
+
     private Optional<SchemaDecoder> active() {
         return isActive() ? registry : Optional.empty();
     }

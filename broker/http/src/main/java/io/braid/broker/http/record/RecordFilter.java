@@ -87,7 +87,7 @@ record RecordFilter(
                                 .key(record.key())
                                 .filter(this::matchesKey)
                                 .isPresent()
-                        || matchesKey(text(json(decoder.key(record)))))
+                        || (decoder.mayDecodeTo(key.get()) && matchesKey(text(json(decoder.key(record))))))
                 && (value.isEmpty()
                         || matchesPayload(record, decoder.display())
                         || matchesValue(json(decoder.value(record))));

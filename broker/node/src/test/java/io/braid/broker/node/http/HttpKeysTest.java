@@ -259,8 +259,10 @@ class HttpKeysTest {
         ok(http.post(topic + "/records", "{'key': {'schema': null, 'payload': 7}, 'value': 'envelope'}"));
         assertThat(values(topic + "/records?key=42&keyAs=integer")).containsExactly("number");
         assertThat(values(topic + "/records?key=7&payload")).containsExactly("envelope");
+        ok(http.post(topic + "/keys/7", "{'value': 'bare'}"));
+        assertThat(values(topic + "/records?key=7&payload")).containsExactly("envelope", "bare");
 
-        // The other tests need an empty registry, because any schema makes a filter scan for a missing key.
+        // The other tests need an empty registry, because this schema makes their filters scan.
         String subject = "/subjects/decoded-key";
         ok(http.post(subject + "/versions", "{'schema': '\\'string\\''}"));
         try {
@@ -270,9 +272,31 @@ class HttpKeysTest {
             assertThat(values(topic + "/records?key=ann")).containsExactly("encoded", "plain");
             ok(http.post(topic + "/keys/%22a%5C%22b%22?keySchema=latest", "{'value': 'quote'}"));
             assertThat(values(topic + "/records?key=a%22b")).containsExactly("quote");
+            String foreign = create("foreign-schema", 1, INDEX);
+            String encoded = ok(http.get(topic + "/records?key=ann&limit=1")).at("/records/0/key").toString();
+            ok(http.post(foreign + "/records", "{'key': " + encoded + ", 'value': 'encoded'}"));
+            ok(http.post(foreign + "/keys/ann", "{'value': 'plain'}"));
+            assertThat(values(foreign + "/records?key=ann")).containsExactly("encoded", "plain");
             JsonNode history = ok(http.get(topic + "/keys/%22ann%22?keySchema=latest"));
             assertThat(values(history.get("records"))).containsExactly("encoded");
             assertThat(history.at("/records/0/decodedKey").toString()).contains("ann");
+        } finally {
+            ok(http.send("DELETE", subject, ""));
+            ok(http.send("DELETE", subject + "?permanent=true", ""));
+        }
+    }
+
+    @Test
+    void keyFilterUsesTheIndexWhileAllSchemasDescribeObjects() throws Exception {
+        String topic = create("objects", 1, INDEX);
+        fill(topic, 9, 1, "");
+        String subject = "/subjects/objects-value";
+        ok(http.post(
+                subject + "/versions",
+                "{'schemaType': 'JSON', 'schema': '{\\'properties\\': {}, \\'type\\': \\'object\\'}'}"));
+        try {
+            assertThat(ok(http.get(topic + "/records?key=a")).get("scannedRecords").asInt()).isEqualTo(3);
+            assertThat(ok(http.get(topic + "/records?key=%7B%7D")).get("scannedRecords").asInt()).isEqualTo(9);
         } finally {
             ok(http.send("DELETE", subject, ""));
             ok(http.send("DELETE", subject + "?permanent=true", ""));

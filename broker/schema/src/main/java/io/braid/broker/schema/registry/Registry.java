@@ -1,5 +1,6 @@
 package io.braid.broker.schema.registry;
 
+import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.schema.ParsedSchema;
 import io.braid.broker.schema.SchemaException;
@@ -42,6 +43,7 @@ public final class Registry {
     private final Function<Principal, SchemaQuota> quotas;
     private final ParsedSchemas parsed = new ParsedSchemas();
     private final Map<Principal, CompletableFuture<?>> lastTasks = new ConcurrentHashMap<>();
+    private volatile Shapes shapes = new Shapes(SchemaTable.EMPTY, true);
 
     public Registry(MetadataSource metadata, Executor workers) {
         this(metadata, workers, user -> SchemaQuota.UNLIMITED);
@@ -56,6 +58,27 @@ public final class Registry {
     public SchemaTable table() {
         return metadata.image().schemas();
     }
+
+    /** Returns whether every schema {@linkplain SchemaFormat#describesObjects describes objects}. Caches the result per table. */
+    @SuppressWarnings("ReferenceEquality") // images share the table until it changes
+    public boolean hasOnlyObjects() {
+        SchemaTable table = table();
+        Shapes known = shapes;
+        if (known.table() != table) {
+            known = new Shapes(
+                    table,
+                    table.subjects().stream()
+                            .flatMap(subject -> subject.versions().stream())
+                            .map(table::schemaOf)
+                            .allMatch(schema -> SchemaFormat.named(schema.format())
+                                    .filter(format -> format.describesObjects(schema.text()))
+                                    .isPresent()));
+            shapes = known;
+        }
+        return known.onlyObjects();
+    }
+
+    private record Shapes(SchemaTable table, boolean onlyObjects) {}
 
     public ParsedSchemas parsed() {
         return parsed;
