@@ -1,17 +1,17 @@
 package io.braid.log;
 
-import io.braid.log.disk.DurableFiles;
-import java.nio.file.Files;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.compact.CompactionLimits;
 import io.braid.log.compact.CompactionPolicy;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.Keyed;
 import io.braid.log.compact.TopicCompaction;
+import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

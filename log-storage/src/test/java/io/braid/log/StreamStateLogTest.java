@@ -97,7 +97,7 @@ class StreamStateLogTest extends CompactedLog {
                     0,
                     StreamChange.of(
                             new NamedProducer(random.nextInt(8), 0, sequence),
-                            sequence % 30 == 0 ? ("%0100d".formatted(sequence)).getBytes(UTF_8) : null,
+                            sequence % 30 == 0 ? ("0".repeat(100) + sequence).getBytes(UTF_8) : null,
                             false),
                     random.ints(1 + random.nextInt(3), 0, 4)
                             .mapToObj(key -> record("k" + key, "v"))
@@ -124,7 +124,10 @@ class StreamStateLogTest extends CompactedLog {
         change(0, StreamChange.of(null, new byte[] {'m'}, false));
         change(0, StreamChange.NONE);
 
-        assertThat(StreamState.NONE.after(view(0).streamCarrier(1).orElseThrow(), 0).streamSeq()).containsExactly('m');
+        assertThat(StreamState.NONE
+                        .after(view(0).streamCarrier(1).orElseThrow(), 0)
+                        .streamSeq())
+                .containsExactly('m');
     }
 
     @Test
@@ -138,7 +141,10 @@ class StreamStateLogTest extends CompactedLog {
 
         removeCheckpoints();
 
-        assertThat(states().get(0)).usingRecursiveComparison().ignoringFields("flags").isEqualTo(before);
+        assertThat(states().get(0))
+                .usingRecursiveComparison()
+                .ignoringFields("flags")
+                .isEqualTo(before);
         assertThat(states().get(0).isInitialized()).isTrue();
         assertThat(states().get(0).lacksStreamSeq()).isFalse();
     }

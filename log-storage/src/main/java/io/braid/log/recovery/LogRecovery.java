@@ -1,6 +1,5 @@
 package io.braid.log.recovery;
 
-import io.braid.log.table.StateRebuild;
 import io.braid.log.catalog.OpenArchive;
 import io.braid.log.disk.FileStep;
 import io.braid.log.disk.IoTask;
@@ -27,6 +26,7 @@ import io.braid.log.table.Checkpoint;
 import io.braid.log.table.CompactedEnds;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionTable;
+import io.braid.log.table.StateRebuild;
 import io.braid.log.write.FlushMark;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -179,7 +179,8 @@ public final class LogRecovery {
         DeletedRanges deleted = new DeletedRanges(context);
         if (replaysAll && hasRemovedEntries(deleted)) {
             context.onCopies(); // Only the newest checkpoints hold stream state.
-            tables.startRebuild(new CurrentCompactedEnds(segments), context.clock().wallMs());
+            tables.startRebuild(
+                    new CurrentCompactedEnds(segments), context.clock().wallMs());
         }
         if (replaysAll) {
             SortedReplay.replayCompacted(segments.compacted(), tables, false, logTag, spill);

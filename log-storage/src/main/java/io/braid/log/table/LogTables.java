@@ -1,6 +1,5 @@
 package io.braid.log.table;
 
-import java.util.Optional;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
@@ -10,6 +9,7 @@ import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**

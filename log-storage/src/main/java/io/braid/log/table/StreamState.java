@@ -1,12 +1,12 @@
 package io.braid.log.table;
 
-import java.util.Arrays;
 import io.braid.log.state.StateValue;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -106,7 +106,8 @@ public record StreamState(
     }
 
     StreamState rebuilt() {
-        return new StreamState(flags | REBUILT, closedAt, expiresAtMs, usedUntilMs, streamSeq, producers, forgottenEpoch);
+        return new StreamState(
+                flags | REBUILT, closedAt, expiresAtMs, usedUntilMs, streamSeq, producers, forgottenEpoch);
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.braid.protocol.records;
 
-import org.apache.kafka.common.utils.internals.ByteUtils;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Kafka's transaction marker: a control batch with one record, whose key indicates commit or abort. Stateless.

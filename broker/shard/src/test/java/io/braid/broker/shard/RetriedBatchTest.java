@@ -1,10 +1,10 @@
 package io.braid.broker.shard;
 
-import io.braid.log.table.StreamState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.broker.shard.replica.TestBatches;
+import io.braid.log.table.StreamState;
 import java.nio.file.Path;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,6 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.protocol.limit.ConcurrencyLimiter;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Reads one page of records through the key index, within the limits of {@link RecordReading}. Used by one thread at a time. */

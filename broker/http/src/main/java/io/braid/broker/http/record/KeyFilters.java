@@ -1,15 +1,11 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.config.RecordPart;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
-import io.braid.image.ClusterImage;
-import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.limit.ConcurrencyLimiter;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +22,7 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
         }
         return KeyScan.open(new KeySource(call), source, query, decoder, false)
                 .thenCompose(scan -> new KeyFilterReading(call, scan, query).read(readings))
-.thenApply(Optional::of)
+                .thenApply(Optional::of)
                 .exceptionally(KeyFilters::scanInstead);
     }
 
@@ -36,7 +32,7 @@ record KeyFilters(Call call, Cluster cluster, RecordSource source, RecordQuery q
         }
         return KeyScan.open(new KeySource(call), source, query, decoder, true)
                 .thenCompose(scan -> scan.requireIndex()
-.thenApply(ready -> Optional.<EventFeed>of(new KeyFeed(scan, call.client(), query, live))))
+                        .thenApply(ready -> Optional.<EventFeed>of(new KeyFeed(scan, call.client(), query, live))))
                 .exceptionally(KeyFilters::scanInstead);
     }
 

@@ -119,7 +119,8 @@ final class RecordDecoder {
 
     /** Returns whether a schema could decode a key to a string that starts with these bytes. */
     boolean mayDecodeTo(byte[] start) {
-        return isActive() && (start.length == 0 || start[0] == '{' || !registry.get().hasOnlyObjects());
+        return isActive()
+                && (start.length == 0 || start[0] == '{' || !registry.get().hasOnlyObjects());
     }
 
     private Optional<SchemaDecoder> active() {

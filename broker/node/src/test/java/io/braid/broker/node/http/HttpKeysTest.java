@@ -273,7 +273,9 @@ class HttpKeysTest {
             ok(http.post(topic + "/keys/%22a%5C%22b%22?keySchema=latest", "{'value': 'quote'}"));
             assertThat(values(topic + "/records?key=a%22b")).containsExactly("quote");
             String foreign = create("foreign-schema", 1, INDEX);
-            String encoded = ok(http.get(topic + "/records?key=ann&limit=1")).at("/records/0/key").toString();
+            String encoded = ok(http.get(topic + "/records?key=ann&limit=1"))
+                    .at("/records/0/key")
+                    .toString();
             ok(http.post(foreign + "/records", "{'key': " + encoded + ", 'value': 'encoded'}"));
             ok(http.post(foreign + "/keys/ann", "{'value': 'plain'}"));
             assertThat(values(foreign + "/records?key=ann")).containsExactly("encoded", "plain");
@@ -295,8 +297,14 @@ class HttpKeysTest {
                 subject + "/versions",
                 "{'schemaType': 'JSON', 'schema': '{\\'properties\\': {}, \\'type\\': \\'object\\'}'}"));
         try {
-            assertThat(ok(http.get(topic + "/records?key=a")).get("scannedRecords").asInt()).isEqualTo(3);
-            assertThat(ok(http.get(topic + "/records?key=%7B%7D")).get("scannedRecords").asInt()).isEqualTo(9);
+            assertThat(ok(http.get(topic + "/records?key=a"))
+                            .get("scannedRecords")
+                            .asInt())
+                    .isEqualTo(3);
+            assertThat(ok(http.get(topic + "/records?key=%7B%7D"))
+                            .get("scannedRecords")
+                            .asInt())
+                    .isEqualTo(9);
         } finally {
             ok(http.send("DELETE", subject, ""));
             ok(http.send("DELETE", subject + "?permanent=true", ""));

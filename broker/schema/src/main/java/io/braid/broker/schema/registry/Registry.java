@@ -1,9 +1,9 @@
 package io.braid.broker.schema.registry;
 
-import io.braid.broker.schema.SchemaFormat;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.schema.ParsedSchema;
 import io.braid.broker.schema.SchemaException;
+import io.braid.broker.schema.SchemaFormat;
 import io.braid.controller.Command;
 import io.braid.controller.CommandResult;
 import io.braid.controller.MetadataVersion;

@@ -1,9 +1,9 @@
 package io.braid.broker.shard.replica;
 
-import io.braid.log.table.PartitionKey;
 import io.braid.broker.shard.replica.RejectedBatches.Admission;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.read.PartitionView;
+import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
 import io.braid.log.table.StreamState;
