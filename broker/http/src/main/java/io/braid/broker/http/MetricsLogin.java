@@ -1,5 +1,7 @@
 package io.braid.broker.http;
 
+import java.util.stream.Collectors;
+import java.util.Arrays;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TextFile;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -31,8 +33,12 @@ public final class MetricsLogin {
     /** Failed attempts are not delayed, so the password must resist guessing. */
     private static final int MIN_PASSWORD_LENGTH = 16;
 
-    private static final Pattern NAME =
-            Pattern.compile("(?<=[{,])(group|topic|link|holder)=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+    private static final Pattern NAME = label("group|topic|link|holder");
+
+    /** Clients choose the labels of the metrics that they push, so any other label can contain a name. */
+    private static final Pattern PUSHED_NAME = label("(?!partition=|node_id=)\\w++");
+
+    private static final String PUSHED_PREFIX = "kafka_client_";
 
     /** Browsers send at least one of these headers, and a page cannot remove Accept-Language. Scrapers send none. */
     private static final List<String> BROWSER_HEADERS =
@@ -78,7 +84,17 @@ public final class MetricsLogin {
     String redact(String metrics) {
         return salt.isEmpty()
                 ? metrics
-                : NAME.matcher(metrics).replaceAll(label -> "$1=\"" + pseudonym(label.group(2)) + "\"");
+                : Arrays.stream(metrics.split("\n", -1)).map(this::redactLine).collect(Collectors.joining("\n"));
+    }
+
+    private String redactLine(String line) {
+        return (line.startsWith(PUSHED_PREFIX) ? PUSHED_NAME : NAME)
+                .matcher(line)
+                .replaceAll(label -> "$1=\"" + pseudonym(label.group(2)) + "\"");
+    }
+
+    private static Pattern label(String names) {
+        return Pattern.compile("(?<=[{,])(" + names + ")=\"((?:[^\"\\\\]++|\\\\.)*+)\"");
     }
 
     private String pseudonym(String name) {

@@ -71,7 +71,8 @@ class AdminServerTest {
     @Test
     void metricsGiveNoNamesToOtherSitesOrToStrangersOfASecuredNode() throws Exception {
         String metrics =
-                "a{group=\"x\\\"ann\",topic=\"ann\"} 1\nb{holder=\"ann\",quota=\"rate\"} 2\nc{link=\"ann\"} 3\n";
+                "a{group=\"x\\\"ann\",topic=\"ann\"} 1\nb{holder=\"ann\",quota=\"rate\"} 2\nc{link=\"ann\"} 3\n"
++ "kafka_client_d{client_id=\"ann\",user=\"ann\",group_id=\"ann\",partition=\"7\"} 4\n";
         for (boolean secured : List.of(false, true)) {
             try (AdminServer server = AdminServer.start(
                     NodeRuntime.SYSTEM,
@@ -90,6 +91,7 @@ class AdminServerTest {
                 if (secured) {
                     assertThat(scraped)
                             .doesNotContain("ann")
+                            .endsWith(",partition=\"7\"} 4\n")
                             .containsPattern("b\\{holder=\"hidden-\\w{16}\",quota=\"rate\"} 2");
                 } else {
                     assertThat(scraped).endsWith(metrics);
