@@ -47,6 +47,13 @@ public final class RestoreDecisions {
                                 + topic.name() + " --cancel");
             }
         }
+        if (!image.restores().hasRoomFor(restore, image)) {
+            return Decision.rejected(
+                    Errors.POLICY_VIOLATION,
+                    "erasures must find the copies of " + Restores.MAX_KEPT_COPIES
+                            + " restores to other names, which is the limit; delete the topics of one (see braid topics"
+                            + " restores), or restore without --to");
+        }
         return image.restores().running().size() < Restores.MAX_RUNNING
                 ? store(restore)
                 : Decision.rejected(

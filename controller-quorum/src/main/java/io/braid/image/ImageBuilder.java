@@ -375,7 +375,7 @@ public final class ImageBuilder {
     }
 
     void putRestore(Restore restore) {
-        restores = restores.with(restore, metadataVersion);
+        restores = restores.with(restore, metadataVersion, topics.current());
     }
 
     void changeErasures(UnaryOperator<Erasures> change) {

@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,7 @@ public final class Restores {
     /** From this metadata level on, restores to other names have a separate limit, because erasures must find their copies. */
     private static final short COPIES_VERSION = 17;
 
-    private static final int MAX_KEPT_COPIES = 1000;
+    public static final int MAX_KEPT_COPIES = 1000;
 
     private final List<Restore> all;
     private final List<Restore> running;
@@ -64,7 +65,18 @@ public final class Restores {
                                         && restore.created(topic));
     }
 
-    Restores with(Restore changed, short metadataVersion) {
+    /** Returns whether a new restore can be stored without forgetting a copy that erasures must find. */
+    public boolean hasRoomFor(Restore added, ClusterImage image) {
+        if (image.metadataVersion() < COPIES_VERSION || !added.spec().renames()) {
+            return true;
+        }
+        List<Restore> copies =
+                all.stream().filter(restore -> restore.spec().renames()).toList();
+        return copies.size() < MAX_KEPT_COPIES
+                || firstWithoutCopies(copies, image.topics).isPresent();
+    }
+
+    Restores with(Restore changed, short metadataVersion, TopicTable topics) {
         List<Restore> next = new ArrayList<>(all);
         next.removeIf(restore -> restore.id() == changed.id());
         boolean separate = metadataVersion >= COPIES_VERSION;
@@ -72,10 +84,41 @@ public final class Restores {
                 .filter(restore ->
                         !separate || restore.spec().renames() == changed.spec().renames())
                 .toList();
-        if (alike.size() >= (separate && changed.spec().renames() ? MAX_KEPT_COPIES : MAX_KEPT)) {
+        if (separate && changed.spec().renames()) {
+            if (alike.size() >= MAX_KEPT_COPIES) {
+                firstWithoutCopies(alike, topics).ifPresent(next::remove);
+            }
+        } else if (alike.size() >= MAX_KEPT) {
             alike.stream().filter(restore -> !restore.isRunning()).findFirst().ifPresent(next::remove);
         }
         next.add(changed);
         return new Restores(next);
+    }
+
+    /** Returns the oldest finished restore whose topics are deleted, and that no later restore may have copied again. */
+    private Optional<Restore> firstWithoutCopies(List<Restore> copies, TopicTable topics) {
+        for (int i = 0; i < copies.size(); i++) {
+            Restore restore = copies.get(i);
+            TopicScope target = restore.spec().targetScope();
+            if (!restore.isRunning()
+                    && copies.subList(i + 1, copies.size()).stream()
+                            .noneMatch(later -> later.spec().scope().overlaps(target))
+                    && !hasTopics(restore, topics)) {
+                return Optional.of(restore);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether a copy exists. A later restore under the copy's own name gives it another id. */
+    private boolean hasTopics(Restore copy, TopicTable topics) {
+        TopicScope target = copy.spec().targetScope();
+        List<Restore> creators = all.stream()
+                .filter(restore -> restore.id() == copy.id() || !restore.spec().renames())
+                .toList();
+        Stream<TopicImage> named = target.prefixed()
+                ? topics.range(target.name(), "", TopicCursor::topic).stream()
+                : Stream.ofNullable(topics.get(target.name()));
+        return named.anyMatch(topic -> creators.stream().anyMatch(restore -> restore.created(topic)));
     }
 }

@@ -123,6 +123,48 @@ class RestoreDecisionsTest {
     }
 
     @Test
+    void restoreToAnotherNameIsForgottenOnlyAfterItsCopiesAreDeleted() {
+        Uuid first = copy(1, "source");
+        Uuid copyOfFirst = copy(2, "copy1");
+        for (int id = 3; id <= Restores.MAX_KEPT_COPIES; id++) {
+            copy(id, "source");
+        }
+        Restore extra = copying(5000, "source");
+        assertThat(alter(extra, Command.AlterRestore.NEW)).isFalse();
+        assertThat(alter(restore(6000), Command.AlterRestore.NEW)).isTrue();
+
+        delete(first);
+        assertThat(alter(extra, Command.AlterRestore.NEW))
+                .as("the first restore links the source to copy2")
+                .isFalse();
+        delete(copyOfFirst);
+        assertThat(alter(extra, Command.AlterRestore.NEW)).isTrue();
+
+        Restores kept = controller.image().restores();
+        assertThat(kept.get(1)).isPresent();
+        assertThat(kept.get(2)).isEmpty();
+        SnapshotCodec.Decoder decoder = new SnapshotCodec.Decoder();
+        SnapshotCodec.encode(controller.image(), decoder::accept);
+        assertThat(decoder.finish().image().restores().all()).isEqualTo(kept.all());
+    }
+
+    private Uuid copy(int id, String source) {
+        Restore copy = copying(id, source);
+        assertThat(alter(copy, Command.AlterRestore.NEW)).isTrue();
+        Uuid topic = copy.twinOf(new Uuid(id, 0));
+        var created = NewTopic.of(topic, copy.spec().target(), 1, 1, Map.of());
+        controller.apply(new Command.CreateRestoredTopics(
+                id, List.of(), new Command.CreateTopics(List.of(created), PoolPolicy.DEFAULT, false)));
+        alter(in(copy, Phase.DONE), 1);
+        return topic;
+    }
+
+    private static Restore copying(int id, String source) {
+        var spec = new RestoreSpec(TopicScope.topic(source), "copy" + id, List.of(), false, RestoreSpec.OnConflict.FAIL);
+        return new Restore(id, spec, "p", 1, Phase.CREATING, RestoreProgress.planned(1, 0), "");
+    }
+
+    @Test
     void shardIsNotRefilledDuringAMove() {
         Uuid id = new Uuid(1, 2);
         controller.apply(creation(id, 1));
