@@ -1,9 +1,9 @@
 package io.braid.image;
 
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The running restores and the latest finished ones. Immutable. */
 public final class Restores {

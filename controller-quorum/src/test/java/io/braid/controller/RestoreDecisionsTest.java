@@ -160,7 +160,8 @@ class RestoreDecisionsTest {
     }
 
     private static Restore copying(int id, String source) {
-        var spec = new RestoreSpec(TopicScope.topic(source), "copy" + id, List.of(), false, RestoreSpec.OnConflict.FAIL);
+        var spec =
+                new RestoreSpec(TopicScope.topic(source), "copy" + id, List.of(), false, RestoreSpec.OnConflict.FAIL);
         return new Restore(id, spec, "p", 1, Phase.CREATING, RestoreProgress.planned(1, 0), "");
     }
 

@@ -1,5 +1,7 @@
 package io.braid.log.retention;
 
+import java.util.TreeSet;
+import java.util.Set;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
@@ -84,6 +86,18 @@ public final class ExpiryMarks {
             marks.drainTo(found, partitions);
         }
         return found;
+    }
+
+    /** Returns marks at the log's end, which cover deletions whose records cannot be located. Does not block. */
+    public static List<LogStartAdvance> at(long logEnd, List<LogStartAdvance> deletions, Selections selections) {
+        Set<Integer> keys = new TreeSet<>();
+        for (LogStartAdvance one : deletions) {
+            Uuid topic = new Uuid(one.topicIdMsb(), one.topicIdLsb());
+            keys.addAll(selections.including(topic, one.partition(), one.newLogStart() - 1));
+        }
+        return keys.stream()
+                .map(key -> new LogStartAdvance(TOPIC.getMostSignificantBits(), 0, key, logEnd))
+                .toList();
     }
 
     public static boolean isMark(LogStartAdvance advance) {

@@ -1,7 +1,5 @@
 package io.braid.broker.http;
 
-import java.util.stream.Collectors;
-import java.util.Arrays;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.TextFile;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -10,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,6 +17,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Authenticates scrapes. The password is independent of the cluster's users, so monitoring also works on controllers

@@ -77,10 +77,6 @@ final class FollowedDeletions extends ShardComponent {
             return;
         }
         ClusterImage image = context.image();
-        if (image.metadataVersion() < MetadataVersion.EXPIRY_MARKS) {
-            request.done.complete(null);
-            return;
-        }
         PartitionRetention.View view = log.retentionView();
         context.moveReaders().execute(() -> {
             try {
@@ -91,16 +87,30 @@ final class FollowedDeletions extends ShardComponent {
                 host.submit(
                         attempt < MAX_ATTEMPTS
                                 ? laterMs -> lookUp(request, attempt + 1, laterMs)
-                                : laterMs -> giveUp(request, e));
+                                : laterMs -> giveUp(request, e.toString(), laterMs));
             }
         });
     }
 
-    /** Lets the deletion proceed, because unreadable records must expire too. */
-    private void giveUp(Request request, Exception cause) {
-        LOG.warn("event=expiry_mark_skipped shard={} reason=\"{}\"", host.shardId(), cause.toString());
-        context.expiryKeys().onUnmarked("shard=" + host.shardId() + " reason=expiry_mark_skipped");
-        request.done.complete(null);
+    /** Like {@link #mark}, but does not locate the records. */
+    CompletableFuture<Void> markLogEnd(List<LogStartAdvance> deletions, String reason) {
+        Request request = new Request(deletions, host.leaderEpoch(), new CompletableFuture<>());
+        host.submit(nowMs -> giveUp(request, reason, nowMs));
+        return request.done;
+    }
+
+    /**
+     * Marks the end of the log, because unreadable records must expire too. Every reader that lags is then notified, even
+     * if it has passed the deleted records.
+     */
+    private void giveUp(Request request, String reason, long nowMs) {
+        if (!prepare(request, nowMs)) {
+            return;
+        }
+        LOG.warn("event=expiry_mark_skipped shard={} reason=\"{}; marking the log end\"", host.shardId(), reason);
+        ExpiryMarks.Selections selections = context.expiryKeys().in(context.image());
+        long end = log.entries().offsets().of(log.nextLsn());
+        load(request, ExpiryMarks.at(end, request.deletions, selections), nowMs);
     }
 
     private void load(Request request, List<LogStartAdvance> marks, long nowMs) {
@@ -127,11 +137,13 @@ final class FollowedDeletions extends ShardComponent {
         failure.ifPresentOrElse(request.done::completeExceptionally, () -> request.done.complete(null));
     }
 
-    /** Appends the waiting batches. Fails the request and returns false if its leader epoch has ended. */
+    /** Appends the waiting batches. Ends the request and returns false if its leader epoch has ended, or the cluster has no marks yet. */
     private boolean prepare(Request request, long nowMs) {
         host.appendPending(nowMs);
         if (request.leaderEpoch < 0 || host.leaderEpoch() != request.leaderEpoch) {
             request.done.completeExceptionally(new IOException("the shard's leader has changed"));
+        } else if (context.image().metadataVersion() < MetadataVersion.EXPIRY_MARKS) {
+            request.done.complete(null);
         }
         return !request.done.isDone();
     }

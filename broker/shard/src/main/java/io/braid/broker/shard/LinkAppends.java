@@ -1,26 +1,30 @@
 package io.braid.broker.shard;
 
+import java.util.concurrent.CompletableFuture;
 import io.braid.log.retention.LogStartAdvance;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds a mirror link's append that deletes records until {@link FollowedDeletions} has marked them. Later appends of
  * links keep their order. Owned by the shard thread.
  */
 final class LinkAppends extends ShardComponent implements AppendStage {
-    private static final Logger LOG = LoggerFactory.getLogger(LinkAppends.class);
-
-    /** Copying continues without marks while a lookup takes longer, as when the object store hangs. */
+    /** Copying continues with marks at the log end while a lookup takes longer, as when the object store hangs. */
     static final long MAX_WAIT_MS = 5_000;
 
     private final FollowedDeletions deletions;
     private final ArrayDeque<AppendTask> waiting = new ArrayDeque<>(0);
-    private boolean marking;
+
+    /** The first waiting task if its marks are requested, or null. */
+    private AppendTask marking;
+
+    private CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
     private long deadlineMs;
+
+    /** Whether {@link #marking} no longer waits for the lookup. */
+    private boolean timedOut;
 
     LinkAppends(ShardHost host, FollowedDeletions deletions) {
         super(host);
@@ -39,30 +43,40 @@ final class LinkAppends extends ShardComponent implements AppendStage {
 
     @Override
     public void tick(long nowMs) {
-        while (!waiting.isEmpty() && (!marking || nowMs >= deadlineMs)) {
+        while (!waiting.isEmpty() && (marking == null || (!timedOut && isOverdue(nowMs)))) {
             AppendTask task = waiting.element();
             List<LogStartAdvance> starts =
                     host.leaderEpoch() < 0 ? List.of() : host.copies().staging().deletionsOf(task.appends());
             if (starts.isEmpty()) {
-                host.appends().resumeAfter(this, waiting.remove(), nowMs);
-            } else if (marking) {
-                LOG.warn("event=expiry_mark_skipped shard={} reason=\"the lookup timed out\"", host.shardId());
+                marking = null;
                 host.appends().resumeAfter(this, waiting.remove(), nowMs);
             } else {
-                marking = true;
-                deadlineMs = nowMs + MAX_WAIT_MS;
-                var unused = deletions
-                        .mark(starts)
+                marking = task;
+                var unused = mark(starts, nowMs)
                         .whenComplete(
                                 (ignored, failure) -> host.submit(laterMs -> onMarked(task, failure == null, laterMs)));
             }
         }
     }
 
+    private boolean isOverdue(long nowMs) {
+        return !lookup.isDone() && nowMs >= deadlineMs;
+    }
+
+    private CompletableFuture<Void> mark(List<LogStartAdvance> starts, long nowMs) {
+        timedOut = isOverdue(nowMs);
+        if (timedOut) {
+            return deletions.markLogEnd(starts, "the lookup timed out");
+        }
+        deadlineMs = nowMs + MAX_WAIT_MS;
+        lookup = deletions.mark(starts);
+        return lookup;
+    }
+
     @SuppressWarnings("ReferenceEquality") // The task may have timed out or been rejected.
     private void onMarked(AppendTask task, boolean marked, long nowMs) {
-        marking = false;
-        if (waiting.peek() == task) {
+        if (marking == task) {
+            marking = null;
             if (marked) {
                 host.appends().resumeAfter(this, waiting.remove(), nowMs);
             } else {
@@ -74,6 +88,7 @@ final class LinkAppends extends ShardComponent implements AppendStage {
 
     @Override
     public void rejectAll(Errors error) {
+        marking = null;
         while (!waiting.isEmpty()) {
             AppendTask task = waiting.remove();
             task.fail(error, null);

@@ -100,10 +100,18 @@ class MirrorShardAccessTest {
     }
 
     @Test
-    void copyWaitsForItsMarkOnlyUntilATimeout() {
+    void copyMarksTheLogEndIfItsLookupTimesOut() {
         PartitionCopy copy = awaitingMark();
+        long end = shard.log().entries().offsets().of(shard.log().nextLsn());
+
         shard.advance(LinkAppends.MAX_WAIT_MS);
+
         assertThat(copy.position().logStartOffset()).isEqualTo(3);
+        assertThat(shard.expiryMark(ExpiryKeys.ofTopic(TOPIC))).isEqualTo(end);
+        shard.settle();
+        assertThat(shard.expiryMark(ExpiryKeys.ofTopic(TOPIC)))
+                .as("the late lookup does not lower the mark")
+                .isEqualTo(end);
     }
 
     @Test

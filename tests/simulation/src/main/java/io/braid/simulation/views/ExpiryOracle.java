@@ -13,7 +13,6 @@ import io.braid.simulation.ledger.Write;
 import io.braid.simulation.views.ViewOracle.Sighting;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +35,6 @@ final class ExpiryOracle extends Actor {
     }
 
     private final List<Purge> purges = new ArrayList<>();
-    private final Set<Integer> unreadableShards = new HashSet<>();
     private final Map<Integer, Long> marks = new HashMap<>();
     private long sinceMs = Long.MAX_VALUE;
     private boolean verifying;
@@ -47,9 +45,6 @@ final class ExpiryOracle extends Actor {
                 .topic(call.argument(Uuid.class))
                 .filter(topic -> topic.name().startsWith(ViewWorkload.PREFIX) && leads(call))
                 .ifPresent(topic -> onPurge(topic, call)));
-        cluster.probes.after(
-                "broker.shard.FollowedDeletions.giveUp",
-                (machine, call, result) -> unreadableShards.add(shardId(call)));
         cluster.probes.after("broker.shard.ShardRetention.start", (machine, call, result) -> {
             if (verifying && leads(call)) {
                 marks.put(shardId(call), logStart(call, ExpiryMarks.TOPIC, ExpiryKeys.ofView(ViewWorkload.PREFIX)));
@@ -100,7 +95,7 @@ final class ExpiryOracle extends Actor {
                     .filter(seen -> !shown.contains(seen.write()) && needsMark(shard, seen.write()))
                     .findFirst()
                     .orElse(null);
-            if (last != null && !unreadableShards.contains(shard)) {
+            if (last != null) {
                 world.await("a retention check of shard " + shard, () -> marks.containsKey(shard));
                 world.check(
                         last.offset() < marks.get(shard),
