@@ -8,7 +8,7 @@
  *
  * <ul>
  *   <li>UNSUPPORTED_FOR_MESSAGE_FORMAT: Use Fetch: the topic is a view or internal, or may have batches from before
- *       {@code metadata.version} 8.
+ *       {@code metadata.version} 8, or the cluster cannot track another scanned pattern or narrow topic.
  *   <li>NOT_LEADER_OR_FOLLOWER, UNKNOWN_LEADER_EPOCH: The broker does not lead the shard, has not yet committed the
  *       entries of earlier leaders, or lacks the position's epoch. Refresh the metadata and retry.
  *   <li>UNKNOWN_TOPIC_OR_PARTITION: A range exceeds the topic in this broker's metadata.

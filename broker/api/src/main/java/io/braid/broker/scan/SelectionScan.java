@@ -22,6 +22,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** One selection of a request, checked against the metadata. Used by one thread at a time. */
 final class SelectionScan {
+    /** Makes the client fetch by offset, because a scan without expiry marks would not notice deleted records. */
+    private static final Errors UNTRACKED = Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT;
+
     private final ScanFetchRequest.Selection request;
     private final TopicRanges ranges;
     private final List<ShardCursor> cursors;
@@ -61,8 +64,10 @@ final class SelectionScan {
         Optional<TopicImage> topic = image.topic(request.topicId());
         Errors result = service.check(caller, topic, request.partitions());
         if (result == Errors.NONE) {
+            if (!service.expiryKeys().onScan(topic.orElseThrow(), image)) {
+                return UNTRACKED;
+            }
             name = topic.orElseThrow().name();
-            service.expiryKeys().onScan(topic.orElseThrow());
             long digestBefore = movedDigest;
             moved = connection.movedOf(topic.orElseThrow());
             movedDigest = moved.digest(request.partitions());
@@ -80,8 +85,9 @@ final class SelectionScan {
             movedDigest = image.version() > request.routeVersion() ? known.get().digest() : request.movedDigest();
         }
         Errors result = service.check(caller, known.map(PatternRoutes.Known::pattern));
-        if (result == Errors.NONE) {
-            service.expiryKeys().onScan(request.pattern(), known.orElseThrow().pattern()::matches);
+        if (result == Errors.NONE
+                && !service.expiryKeys().onScan(request.pattern(), known.orElseThrow().pattern()::matches, image)) {
+            return UNTRACKED;
         }
         return result;
     }

@@ -38,6 +38,9 @@ public final class ExpiryKeys {
     /** Covers the selections that have left {@link #recent} for a retention check with an older image. */
     private Set<String> stored = Set.of();
 
+    /** The day of the latest {@link #toStore}. */
+    private long day;
+
     private volatile Consumer<String> unmarked = fields -> {};
 
     public static int ofView(String prefix) {
@@ -58,43 +61,47 @@ public final class ExpiryKeys {
         return (int) (crc.getValue() % PartitionKey.FIRST_MOVED);
     }
 
-    public void onScan(TopicImage topic) {
-        if (topic.partitionCount() <= NARROW_PARTITIONS) {
-            Uuid id = topic.id();
-            remember(ScannedSelections.TOPIC + id, other -> other.id().equals(id));
+    /** Tracks a scanned topic. Returns false if there is no room, so that its deletions would get no marks. */
+    public boolean onScan(TopicImage topic, ClusterImage image) {
+        Uuid id = topic.id();
+        return topic.partitionCount() > NARROW_PARTITIONS
+                || remember(ScannedSelections.TOPIC + id, other -> other.id().equals(id), image);
+    }
+
+    /** Like {@link #onScan(TopicImage, ClusterImage)}, for a pattern. */
+    public boolean onScan(String regex, Predicate<String> matches, ClusterImage image) {
+        return remember(ScannedSelections.PATTERN + regex, topic -> matches.test(topic.name()), image);
+    }
+
+    private synchronized boolean remember(String selection, Predicate<TopicImage> selects, ClusterImage image) {
+        if (image.metadataVersion() >= MetadataVersion.EXPIRY_MARKS
+                && !recent.containsKey(selection)
+                && !ScannedSelections.hasRoomFor(selection, image, recent.keySet(), day)) {
+            return false;
         }
-    }
-
-    public void onScan(String regex, Predicate<String> matches) {
-        remember(ScannedSelections.PATTERN + regex, topic -> matches.test(topic.name()));
-    }
-
-    private synchronized void remember(String selection, Predicate<TopicImage> selects) {
         recent.put(selection, selects);
         if (recent.size() > 2 * ScannedSelections.MAX) {
             recent.remove(recent.keySet().iterator().next());
         }
+        return true;
     }
 
-    /** Sets the receiver of the key=value pairs that describe records which expire without a mark. */
+    /** Sets the receiver of the key=value pairs that describe an accepted selection whose room another broker has used. */
     public void reportUnmarkedTo(Consumer<String> receiver) {
         unmarked = receiver;
     }
 
-    void onUnmarked(String fields) {
-        unmarked.accept(fields);
-    }
-
     /** Returns the command that stores the recently scanned selections, until the image has them. */
     public synchronized Optional<Command> toStore(ClusterImage image, long wallMs) {
+        day = TimeUnit.MILLISECONDS.toDays(wallMs);
         if (recent.isEmpty() || image.metadataVersion() < MetadataVersion.EXPIRY_MARKS) {
             return Optional.empty();
         }
         Optional<Command> command = ScannedSelections.store(
                 image,
                 recent.keySet(),
-                TimeUnit.MILLISECONDS.toDays(wallMs),
-                selection -> onUnmarked(selection.replaceFirst(" ", "=") + " reason=too_many_scans"));
+                day,
+                selection -> unmarked.accept(selection.replaceFirst(" ", "=") + " reason=too_many_scans"));
         if (command.isEmpty()) {
             stored = ScannedSelections.in(image).keySet();
             recent.clear();

@@ -46,6 +46,18 @@ final class ScannedSelections {
         return topic -> pattern.isPresent() && pattern.get().matches(topic.name());
     }
 
+    /** Returns whether a selection is stored, or {@link #store} can add it to the recently scanned ones. */
+    static boolean hasRoomFor(String selection, ClusterImage image, Collection<String> scanned, long day) {
+        Map<String, String> stored = in(image);
+        if (stored.containsKey(selection)) {
+            return true;
+        }
+        long othersInUse = stored.entrySet().stream()
+                .filter(one -> !scanned.contains(one.getKey()) && day - Long.parseLong(one.getValue()) <= IDLE_DAYS)
+                .count();
+        return othersInUse + scanned.size() < MAX;
+    }
+
     /**
      * Returns the command that stores recently scanned selections, if any has changed.
      *

@@ -14,27 +14,38 @@ import org.junit.jupiter.api.Test;
 
 class ExpiryKeysTest {
     @Test
-    void selectionBeyondTheLimitIsReportedUntilAnotherIsIdle() {
+    void selectionBeyondTheLimitIsRejectedUntilAnotherIsIdle() {
         LocalController controller = new LocalController();
         controller.apply(new Command.CreateCluster("test", MetadataVersion.LATEST));
         ExpiryKeys keys = new ExpiryKeys();
+        ExpiryKeys otherBroker = new ExpiryKeys();
         List<String> unmarked = new ArrayList<>();
-        keys.reportUnmarkedTo(unmarked::add);
+        otherBroker.reportUnmarkedTo(unmarked::add);
         for (int i = 0; i < ScannedSelections.MAX; i++) {
-            keys.onScan(i + ".*", name -> true);
+            assertThat(scan(keys, i + ".*", controller)).isTrue();
         }
+        assertThat(scan(keys, "new.*", controller)).isFalse();
+        assertThat(scan(otherBroker, "late.*", controller)).isTrue();
         controller.apply(keys.toStore(controller.image(), 0).orElseThrow());
-
-        keys.onScan("new.*", name -> true);
         assertThat(keys.toStore(controller.image(), 0)).isEmpty();
-        keys.onScan("new.*", name -> true);
-        controller.apply(
-                keys.toStore(controller.image(), TimeUnit.DAYS.toMillis(31)).orElseThrow());
+        assertThat(otherBroker.toStore(controller.image(), 0)).isEmpty();
 
-        assertThat(unmarked).containsExactly("pattern=new.* reason=too_many_scans");
+        assertThat(unmarked).containsExactly("pattern=late.* reason=too_many_scans");
+        assertThat(scan(otherBroker, "late.*", controller)).isFalse();
+        assertThat(scan(otherBroker, "7.*", controller)).isTrue();
+        assertThat(scan(keys, "new.*", controller)).isFalse();
+
+        long laterMs = TimeUnit.DAYS.toMillis(31);
+        assertThat(keys.toStore(controller.image(), laterMs)).isEmpty();
+        assertThat(scan(keys, "new.*", controller)).isTrue();
+        controller.apply(keys.toStore(controller.image(), laterMs).orElseThrow());
         assertThat(controller.image().config((byte) 111, "scanned"))
                 .hasSize(ScannedSelections.MAX)
                 .containsEntry("pattern new.*", "31");
+    }
+
+    private static boolean scan(ExpiryKeys keys, String regex, LocalController controller) {
+        return keys.onScan(regex, name -> true, controller.image());
     }
 
     @Test
