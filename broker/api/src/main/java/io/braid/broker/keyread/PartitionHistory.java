@@ -16,9 +16,6 @@ final class PartitionHistory {
     /** The search for an undecided record ends the history after this many batches beyond the last stable offset. */
     private static final int MAX_UNSTABLE_BATCHES = 65_536;
 
-    /** The search for a time bisects after this many earlier records, which only disordered timestamps cause. */
-    private static final int MAX_EARLY_RECORDS = 1_024;
-
     private final BatchReads batches;
     private final PartitionRead partition;
     private final byte[] key;
@@ -35,10 +32,6 @@ final class PartitionHistory {
 
     private boolean pending;
 
-    /** The bounds of the search for a time, or -1 before it starts. */
-    private long timeLow = -1;
-
-    private long timeHigh;
     private long start;
     private boolean truncated;
     private boolean hasRecords;
@@ -119,7 +112,6 @@ final class PartitionHistory {
         pending = search.find(() -> ++searchSteps >= MAX_UNSTABLE_BATCHES) || !search.hasEnded();
         end = pending ? search.position() : highWatermark;
         search = null;
-        searchSteps = 0;
     }
 
     private long findStart() throws IOException {
@@ -152,32 +144,23 @@ final class PartitionHistory {
         return truncated;
     }
 
-    /** Returns a position just before the key's first record with at least a timestamp, or else the end. */
+    /**
+     * Returns a position just before the key's first record with at least a timestamp, or else the end. Checks each record
+     * from the time index's bound on, because timestamps can decrease.
+     */
     private long findTime(long timestampMs) throws IOException {
-        if (timeLow < 0) {
+        if (search == null) {
             batches.work().requireReader();
             batches.work().checkSlice();
-            timeLow = Math.min(end, partition.firstAtTime(timestampMs));
-            timeHigh = end;
+            search = walk(false, Math.min(end, partition.firstAtTime(timestampMs)), end);
             batches.work().spend(ReadWork.LOOKUP_BYTES);
         }
-        while (timeLow < timeHigh) {
-            long probe = searchSteps < MAX_EARLY_RECORDS ? timeLow : (timeLow + timeHigh) >>> 1;
-            if (search == null) {
-                search = walk(false, probe, timeHigh);
-            }
-            if (search.find(RecordWalk.TO_THE_END) && search.headTimestampMs() < timestampMs) {
-                timeLow = search.headOffset() + 1;
-                searchSteps++;
-            } else if (probe == timeLow) {
-                timeLow = search.position();
-                timeHigh = timeLow;
-            } else {
-                timeHigh = probe;
-            }
-            search = null;
+        while (search.find(RecordWalk.TO_THE_END) && search.headTimestampMs() < timestampMs) {
+            search.pop();
         }
-        return timeLow;
+        long position = search.position();
+        search = null;
+        return position;
     }
 
     /** Notes that the walk over the requested records has a head. */

@@ -102,6 +102,18 @@ class ReadKeysTest {
     }
 
     @Test
+    void readFromATimeFindsARecordAmongManyEarlierTimestamps() throws Exception {
+        String topic = create("disordered", 1);
+        send(producer, topic, 0, 9000, "other", 0); // makes the partition's time index useless
+        for (int i = 0; i < 2000; i++) {
+            send(producer, topic, 0, i == 1100 ? 5000 : 1000, "key", i);
+        }
+        producer.flush();
+
+        assertThat(all(direct, KeyQuery.history(topic, KEY, 1000).fromTime(5000))).isEqualTo(range(1100, 2000));
+    }
+
+    @Test
     void mergesThePartitionsOfAKeyByTimeAndPagesInBothDirections() throws Exception {
         for (int partitions : new int[] {12, 500}) {
             String topic = create("merged" + partitions, partitions);
