@@ -1,7 +1,5 @@
 package io.braid.log.retention;
 
-import java.util.TreeSet;
-import java.util.Set;
 import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.index.BatchCursor;
 import io.braid.log.index.BatchLocation;
@@ -15,7 +13,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
 /**

@@ -86,7 +86,8 @@ final class SelectionScan {
         }
         Errors result = service.check(caller, known.map(PatternRoutes.Known::pattern));
         if (result == Errors.NONE
-                && !service.expiryKeys().onScan(request.pattern(), known.orElseThrow().pattern()::matches, image)) {
+                && !service.expiryKeys()
+                        .onScan(request.pattern(), known.orElseThrow().pattern()::matches, image)) {
             return UNTRACKED;
         }
         return result;

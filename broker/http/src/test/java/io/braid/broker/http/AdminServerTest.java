@@ -71,8 +71,12 @@ class AdminServerTest {
     @Test
     void metricsGiveNoNamesToOtherSitesOrToStrangersOfASecuredNode() throws Exception {
         String metrics =
-                "a{group=\"x\\\"ann\",topic=\"ann\"} 1\nb{holder=\"ann\",quota=\"rate\"} 2\nc{link=\"ann\"} 3\n"
-                        + "kafka_client_d{client_id=\"ann\",user=\"ann\",group_id=\"ann\",partition=\"7\"} 4\n";
+                """
+                a{group="x\\"ann",topic="ann"} 1
+                b{holder="ann",quota="rate"} 2
+                c{link="ann"} 3
+                kafka_client_d{client_id="ann",user="ann",group_id="ann",partition="7"} 4
+                """;
         for (boolean secured : List.of(false, true)) {
             try (AdminServer server = AdminServer.start(
                     NodeRuntime.SYSTEM,

@@ -1,9 +1,9 @@
 package io.braid.broker.shard;
 
-import java.util.concurrent.CompletableFuture;
 import io.braid.log.retention.LogStartAdvance;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
 /**

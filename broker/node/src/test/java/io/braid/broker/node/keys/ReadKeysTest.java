@@ -110,7 +110,8 @@ class ReadKeysTest {
         }
         producer.flush();
 
-        assertThat(all(direct, KeyQuery.history(topic, KEY, 1000).fromTime(5000))).isEqualTo(range(1100, 2000));
+        assertThat(all(direct, KeyQuery.history(topic, KEY, 1000).fromTime(5000)))
+                .isEqualTo(range(1100, 2000));
     }
 
     @Test
