@@ -188,6 +188,23 @@ class SkippedRecordsTest {
     }
 
     @Test
+    void scanThatCannotBeTrackedIsRejected(@TempDir Path directory) throws Exception {
+        try (TestNode full = TestNode.start(directory, "shards.per.pool", "1")) {
+            ok(new TestHttpClient(full.adminAddress()).post("/v1/topics", "{'name': 'narrow', 'partitions': 1}"));
+            try (RawScanner scanner = new RawScanner(full, "narrow")) {
+                ShardPosition start = scanner.positions.get(0);
+                for (int i = 0; i < 256; i++) {
+                    assertThat(scanPattern(scanner, start, i + ".*").error()).isEqualTo(Errors.NONE);
+                }
+
+                assertThat(scanPattern(scanner, start, "narrow.*").error())
+                        .isEqualTo(Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT);
+                assertThat(scanPattern(scanner, start, "7.*").error()).isEqualTo(Errors.NONE);
+            }
+        }
+    }
+
+    @Test
     void patternIsTrackedAcrossARestart() throws Exception {
         create("stopped", 1);
         write("stopped");
