@@ -79,7 +79,12 @@ final class DiskCopy {
         return corruptions.stream().flatMap(each -> each.lsns.stream()).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the end of the entries that the disk may have. */
+    /** Returns the end of the log, including its uncommitted entries. */
+    long endLsn() {
+        return deleted ? 0 : log.nextLsn();
+    }
+
+    /** Returns the end of the committed entries that the disk may have. */
     long possibleLsn() {
         return deleted ? 0 : committed.sharedLsn(log);
     }

@@ -111,6 +111,18 @@ final class SurvivingCopies extends Actor {
                 && (UncleanElections.isExpendable(cluster.image(), now) || !committed.hasBatchFrom(lsn))) {
             excuseFrom(lsn);
         }
+        // The election commits the leader's tail. If that has the only copy of a corrupt entry, followers need an
+        // operator.
+        long othersEndLsn = mounted.entrySet().stream()
+                .filter(copy -> copy.getKey() != now.leader())
+                .mapToLong(copy -> copy.getValue().endLsn())
+                .reduce(committed.endLsn(), Math::max);
+        if (on(now.leader()).stream()
+                .flatMap(copy -> copy.corruptLsns().stream())
+                .anyMatch(one -> one >= othersEndLsn)) {
+            world.log("no disk has an uncommitted entry of " + now);
+            world.onDataLost();
+        }
     }
 
     /** Excuses the entries that a forced election gives up. A fault can also strike the replica after the operator's choice. */
