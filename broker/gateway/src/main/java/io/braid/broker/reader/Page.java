@@ -176,7 +176,12 @@ public final class Page {
 
     /** Returns whether records at or after the requested offset were deleted. A view reports that as its log start offset. */
     public boolean overtaken() {
-        return requested < Math.max(from, origin.logStart());
+        return requested < from || (requested > 0 && requested < origin.logStart());
+    }
+
+    /** Returns whether a reader at offset 0 passes deleted records. In a view, that is a loss only if the reader resumes. */
+    public boolean overtakenAtStart() {
+        return requested == 0 && origin.logStart() > 0;
     }
 
     /** Returns whether the requested offset is beyond the end of the log, or follows records that the log has lost. */

@@ -4,7 +4,10 @@ import io.braid.broker.access.Caller;
 import io.braid.protocol.Principal;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -59,6 +62,16 @@ public final class ReaderTrails {
         }
     }
 
+    /** A wait at offset 0. The waiter is a {@link Reader}, or a {@link Lookup} that represents its application. */
+    private record Wait(Object waiter, int key) {
+        static List<Wait> of(Reader reader, int key) {
+            return List.of(new Wait(reader, key), new Wait(new Lookup(reader.user, reader.application, 0), key));
+        }
+    }
+
+    /** The end of the log when each wait started. */
+    private final Map<Wait, Long> waits = new LinkedHashMap<>();
+
     private final ArrayDeque<Trail> trails = new ArrayDeque<>(0);
 
     /** The lookups since the last deletion. */
@@ -72,12 +85,43 @@ public final class ReaderTrails {
         }
     }
 
+    /** Records a fetch at offset 0, so that the reader does not count as new if later records are deleted. */
+    public synchronized void startWait(Reader reader, int key, long logEnd) {
+        for (Wait wait : Wait.of(reader, key)) {
+            waits.putIfAbsent(wait, logEnd);
+            if (waits.size() > 2 * MAX_ENTRIES) {
+                waits.remove(waits.keySet().iterator().next());
+            }
+        }
+    }
+
+    /** Records that a reader has left offset 0. */
+    public synchronized void endWait(Reader reader, int key) {
+        if (!waits.isEmpty()) {
+            Wait.of(reader, key).forEach(waits::remove);
+        }
+    }
+
+    /**
+     * Returns whether records were written and deleted while a reader waited at offset 0, and ends such a wait. The loss is
+     * only possible if another connection waited, because a new consumer with the same client id sends the same requests.
+     */
+    public synchronized Loss takeLossAtStart(Reader reader, int key, long expiryMark) {
+        List<Wait> both = Wait.of(reader, key);
+        if (both.stream().allMatch(wait -> waits.getOrDefault(wait, expiryMark) >= expiryMark)) {
+            return Loss.NONE;
+        }
+        boolean own = waits.getOrDefault(both.get(0), expiryMark) < expiryMark;
+        endWait(reader, key);
+        return own ? Loss.CERTAIN : Loss.POSSIBLE;
+    }
+
     synchronized void onDeletion() {
         lookups.clear();
     }
 
     /**
-     * Returns whether a reader has lost records after an offset. A reader at offset 0 is new.
+     * Returns whether a reader has lost records after an offset. A reader at offset 0 counts as new; see {@link #takeLossAtStart}.
      *
      * @param stamp the {@linkplain io.braid.log.retention.ExpiryHistory#stampFrom stamp} for the offset, which is below a mark
      */

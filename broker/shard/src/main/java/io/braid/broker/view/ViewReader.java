@@ -124,6 +124,18 @@ public final class ViewReader {
         }
     }
 
+    /** Tracks whether a Kafka consumer waits at offset 0. Does not block. */
+    void onFetch(SharedLogSnapshot sharedLog, long offset) {
+        if (skipped == null || consumer.isHttp()) {
+            return;
+        }
+        if (offset == 0) {
+            sharedLog.marks().trails().startWait(consumer, expiryKey, sharedLog.endOffset());
+        } else {
+            sharedLog.marks().trails().endWait(consumer, expiryKey);
+        }
+    }
+
     private void restartAt(long offset) {
         fromOffset = offset;
         scannedTo = offset;
@@ -220,6 +232,9 @@ public final class ViewReader {
                 scannedEpoch = epoch;
             } else {
                 packer.skipTo(pass.nextOffset(), behind, epoch);
+                if (offset == 0) {
+                    onFetch(sharedLog, behind); // The consumer may stop without another fetch.
+                }
             }
             if (belowMark) {
                 // The trail of a new reader must not excuse the readers that stopped before the oldest record.
@@ -237,20 +252,32 @@ public final class ViewReader {
         return sharedLog.starts().expiryStamp(expiryKey, offset);
     }
 
-    private void checkExpiry(SharedLogSnapshot sharedLog, long expiryStamp) throws OvertakenException {
+    private void checkExpiry(SharedLogSnapshot sharedLog, long expiryStamp) throws IOException {
         ReaderTrails trails = sharedLog.marks().trails();
         ReaderTrails.Loss loss = trails.lossAt(consumer, expiryKey, expiryStamp, fromOffset, nowNs());
-        overtaken |= consumer.isHttp() && loss != ReaderTrails.Loss.NONE;
+        // At offset 0, only the HTTP API knows whether its client has sent a cursor.
+        overtaken |= consumer.isHttp() && (loss != ReaderTrails.Loss.NONE || fromOffset == 0);
+        if (fromOffset == 0 && !consumer.isHttp()) {
+            loss = trails.takeLossAtStart(
+                    consumer, expiryKey, sharedLog.starts().expiryMark(expiryKey));
+            if (loss == ReaderTrails.Loss.POSSIBLE) {
+                report(SkippedRecords.Cause.UNVERIFIED, sharedLog);
+            }
+        }
         if (loss == ReaderTrails.Loss.CERTAIN) {
             trails.onRead(consumer, expiryKey, expiryStamp, fromOffset, fromOffset, nowNs());
-            skipped.report(
-                    SkippedRecords.Cause.RETENTION,
-                    "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset + " client_id="
-                            + consumer.application());
+            report(SkippedRecords.Cause.RETENTION, sharedLog);
             if (!consumer.isHttp()) {
                 throw new OvertakenException();
             }
         }
+    }
+
+    private void report(SkippedRecords.Cause cause, SharedLogSnapshot sharedLog) {
+        skipped.report(
+                cause,
+                "view=" + view.name() + " shard=" + sharedLog.shardId() + " offset=" + fromOffset + " client_id="
+                        + consumer.application());
     }
 
     /** Reports a topic with records that the view cannot show, if the consumer is among the entries of their format. */

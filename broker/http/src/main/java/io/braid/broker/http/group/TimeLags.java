@@ -99,7 +99,7 @@ final class TimeLags {
             List<Long> times = new ArrayList<>();
             long next = RecordScan.forEach(
                     fetched,
-                    Math.max(offset, fetched.logStart()),
+                    source.topic().isView() ? offset : Math.max(offset, fetched.logStart()),
                     record -> {
                         times.add(record.timestamp());
                         return false;

@@ -101,7 +101,7 @@ final class PartitionFeed implements EventFeed {
                 page.sizeInBytes() + (long) page.records().size() * (EVENT_BYTES + POSITION_BYTES * positions.size());
         boolean plain = bytes <= FETCH_BYTES && !decoder.decodesAny(page.records());
         Supplier<EventChunk> encoding = () -> {
-            if (!plain || positions.size() > 1) {
+            if (!plain || positions.size() > 1 || page.overtakenAtStart()) {
                 return encode(page, positions, plain);
             }
             positions.put(page.partition(), page.nextPosition());
@@ -150,10 +150,12 @@ final class PartitionFeed implements EventFeed {
     private void addEvents(EventChunk chunk, Page page, Map<Integer, Long> positions, String epochs, boolean all) {
         int partition = page.partition();
         positions.put(partition, page.from());
-        if (page.overtaken() || page.truncated()) {
+        boolean overtaken =
+                page.overtaken() || (page.overtakenAtStart() && query.start().resumes());
+        if (overtaken || page.truncated()) {
             chunk.addWarnings(
                     Positions.text(positions) + epochs,
-                    Set.of(page.overtaken() ? ScanWarning.RECORDS_DELETED : ScanWarning.LOG_TRUNCATED));
+                    Set.of(overtaken ? ScanWarning.RECORDS_DELETED : ScanWarning.LOG_TRUNCATED));
         }
         for (Record record : page.records()) {
             positions.put(partition, record.offset() + 1);

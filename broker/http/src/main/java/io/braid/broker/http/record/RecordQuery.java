@@ -106,6 +106,11 @@ record RecordQuery(
             return new Start(place, number, Map.of(), ScanCursor.START);
         }
 
+        /** Returns whether the client has sent a cursor of this cluster, so that it is not new even at offset 0. */
+        boolean resumes() {
+            return kind == StartKind.POSITIONS && !fromSource;
+        }
+
         /** Returns whether a scan starts over instead of at this position. */
         boolean repeatsInScan() {
             return fromSource || positions.values().stream().anyMatch(offset -> offset > 0);

@@ -250,7 +250,8 @@ final class RecordReading {
                 continue;
             }
             RecordSource.check(source.topic(), fetched);
-            if (source.topic().isView() && fetched.logStart() > 0) {
+            // A view reports deleted records as a log start offset of one more than the fetch offset.
+            if (source.topic().isView() && fetched.logStart() > (query.start().resumes() ? 0 : 1)) {
                 warnings = Set.of(ScanWarning.RECORDS_DELETED);
             }
             scannedBytes += fetched.sizeBytes();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.NodeInternals;
+import io.braid.broker.node.RawConnection;
 import io.braid.broker.node.RawScanner;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
@@ -26,6 +27,9 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
@@ -287,6 +291,60 @@ class SkippedRecordsTest {
             assertThat(poll(restarted, 3)).isEqualTo(remaining);
         }
         assertThat(reports("retention")).isEqualTo(before + 2);
+    }
+
+    @Test
+    void readersThatWaitedAtOffsetZeroAreNotNew() throws Exception {
+        create("idle.a", 1);
+        create("idle.kept", 1);
+        createView("idle");
+        TopicPartition view = new TopicPartition("idle", 0);
+        long lost = reports("retention");
+        long unverified = reports("unverified");
+        try (var paused = new RawConnection(node);
+                var stopped = new RawConnection(node)) {
+            assertThat(fetchFromStart(paused, "paused", view)).isEqualTo(Errors.NONE);
+            assertThat(fetchFromStart(stopped, "stopped", view)).isEqualTo(Errors.NONE);
+            write("idle.a");
+            expire("idle.a");
+            write("idle.kept");
+
+            assertThat(read("idle", "0:0").findValuesAsText("code")).containsExactly("RECORDS_DELETED");
+            assertThat(read("idle", "earliest").has("warnings")).isFalse();
+            assertThat(firstEvent("idle", "0:0")).contains("RECORDS_DELETED");
+            assertThat(firstEvent("idle", "earliest")).doesNotContain("RECORDS_DELETED");
+            for (String application : List.of("new", "stopped")) {
+                try (var consumer = consumer(application, view, 0)) {
+                    assertThat(poll(consumer, 1)).hasSize(1);
+                }
+            }
+            assertThat(reports("unverified")).isEqualTo(unverified + 1);
+
+            assertThat(fetchFromStart(paused, "paused", view)).isEqualTo(Errors.POSITION_OUT_OF_RANGE);
+            assertThat(fetchFromStart(paused, "paused", view)).isEqualTo(Errors.NONE);
+            assertThat(fetchFromStart(paused, "paused", view)).isEqualTo(Errors.NONE);
+        }
+        assertThat(reports("retention")).isEqualTo(lost + 1);
+    }
+
+    private static Errors fetchFromStart(RawConnection connection, String clientId, TopicPartition view)
+            throws Exception {
+        var topic = new FetchRequestData.FetchTopic().setTopic(view.topic());
+        topic.partitions().add(new FetchRequestData.FetchPartition().setPartitionMaxBytes(1 << 20));
+        connection.send(ApiKeys.FETCH, 12, clientId, new FetchRequestData().setTopics(List.of(topic)));
+        FetchResponseData response = connection.receive(ApiKeys.FETCH, 12);
+        return Errors.forCode(response.responses().get(0).partitions().get(0).errorCode());
+    }
+
+    private String firstEvent(String topic, String from) throws Exception {
+        var follow = http.request("/v1/topics/" + topic + "/records?from=" + from, "accept", "text/event-stream")
+                .build();
+        try (var lines =
+                http.client().send(follow, HttpResponse.BodyHandlers.ofLines()).body()) {
+            return lines.filter(line -> line.contains("RECORDS_DELETED") || line.contains("\"offset\""))
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     private KafkaConsumer<byte[], byte[]> consumer(String clientId, TopicPartition view, long offset) {
