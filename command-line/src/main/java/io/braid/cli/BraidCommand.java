@@ -75,6 +75,12 @@ final class BraidCommand {
      * @return the exit code
      */
     static int run(Console console, NodeLauncher launcher, String... arguments) {
+        Optional<String> undecoded = undecodedArgument(arguments);
+        if (undecoded.isPresent()) {
+            console.error(undecoded.get() + " has bytes that are invalid in your locale, or the character U+FFFD;"
+                    + " pass it as UTF-8, and set a UTF-8 locale, such as LC_ALL=C.UTF-8");
+            return ExitCode.USAGE;
+        }
         int code;
         try {
             Optional<StartArguments> start = StartArguments.plain(arguments);
@@ -90,6 +96,22 @@ final class BraidCommand {
             return code;
         }
         return code;
+    }
+
+    /** Names the first argument in which the JVM has replaced bytes. Omits its value, which may be a password. */
+    private static Optional<String> undecodedArgument(String... arguments) {
+        for (int i = 0; i < arguments.length; i++) {
+            if (arguments[i].indexOf('\uFFFD') >= 0) {
+                String name = "argument " + (i + 1);
+                if (arguments[i].matches("(?s)--[a-z0-9-]+=.*")) {
+                    name += " (" + arguments[i].substring(0, arguments[i].indexOf('=')) + ")";
+                } else if (i > 0 && arguments[i - 1].matches("--?[A-Za-z][a-z0-9-]*")) {
+                    name += " (after " + arguments[i - 1] + ")";
+                }
+                return Optional.of(name);
+            }
+        }
+        return Optional.empty();
     }
 
     private static int execute(Console console, NodeLauncher launcher, String... arguments) {

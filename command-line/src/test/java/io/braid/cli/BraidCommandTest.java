@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BraidCommandTest {
+    private static final String UNDECODED = " has bytes that are invalid in your locale, or the character U+FFFD;"
+            + " pass it as UTF-8, and set a UTF-8 locale, such as LC_ALL=C.UTF-8";
 
     private static final NodeLauncher NO_NODE = config -> {
         throw new AssertionError("unexpected attempt to start a node");
@@ -82,6 +84,10 @@ class BraidCommandTest {
                         + " offset, -N for N records before the end, earliest or latest; see braid consume --help",
                 "consume t --from-beginning --offset 1  | --from-beginning, --offset=OFFSET are mutually exclusive"
                         + " (specify only one); see braid consume --help",
+                "produce t --key M\uFFFDller            | argument 4 (after --key)" + UNDECODED,
+                "produce t --header=a=\uFFFD            | argument 3 (--header)" + UNDECODED,
+                "erase t -k \uFFFD                      | argument 4 (after -k)" + UNDECODED,
+                "groups delete \uFFFD                   | argument 3" + UNDECODED,
                 "consume t --max 0                      | --max must be at least 1",
                 "consume t --json --key-separator :     | --json cannot be combined with --key-separator or"
                         + " --no-final-newline",

@@ -357,6 +357,24 @@ class ProduceAndConsumeTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "marked-key,         3a, efbbbf6b3a760a",
+        "marked-key-control, 01, efbbbf6b01760a",
+        "marked-key-latin-1, 3a, efbbbf6b3ae90a",
+    })
+    void byteOrderMarkIsNotPartOfTheFirstKey(String topic, String separator, String input) {
+        run("", "topics create " + topic + " --partitions 1");
+        String option = " --key-separator " + (char) HexFormat.fromHexDigits(separator) + " --acks all";
+
+        assertThat(run(HexFormat.of().parseHex(input), "produce " + topic + option)
+                        .err())
+                .isEmpty();
+
+        assertThat(lines("consume " + topic + " --from-beginning --exit-at-end --format %k"))
+                .containsExactly("k");
+    }
+
     private static List<String> lines(String command) {
         Run run = run("", command);
         assertThat(run.err()).isEmpty();
@@ -714,6 +732,12 @@ class ProduceAndConsumeTest {
         assertThat(lines("consume ledger --from-beginning --exit-at-end")).containsExactly("a", "b");
         assertThat(lines("consume ledger --from-beginning --max 1 --isolation read-committed"))
                 .containsExactly("b");
+        assertThat(lines("consume --prefix ledger --from-beginning --exit-at-end --json"))
+                .singleElement()
+                .asString()
+                .contains("\"value\":\"b\"");
+        assertThat(lines("consume ledger --from-beginning --exit-at-end --json --isolation read_uncommitted"))
+                .hasSize(2);
         assertThat(lines("consume ledger --from-beginning --exit-at-end --isolation read_committed --group ledger"))
                 .containsExactly("b");
     }

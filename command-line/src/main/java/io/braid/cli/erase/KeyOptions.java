@@ -48,9 +48,8 @@ final class KeyOptions {
         }
         List<byte[]> keys = new ArrayList<>();
         for (String text : texts) {
-            if (text.isEmpty() || text.indexOf('\uFFFD') >= 0) {
-                throw CliException.usage(
-                        "--key is empty, or has characters that your locale lacks; use --keys-file or --key-base64");
+            if (text.isEmpty()) {
+                throw CliException.usage("--key is empty; use --keys-file or --key-base64");
             }
             keys.add(text.getBytes(UTF_8));
         }

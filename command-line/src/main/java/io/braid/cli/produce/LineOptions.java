@@ -47,7 +47,12 @@ final class LineOptions {
     private boolean warned;
 
     LineReader reader(InputStream in, int maxLineBytes) throws IOException {
-        return new LineReader(raw ? in : MarkedText.of(in, maxLineBytes), maxLineBytes);
+        if (raw) {
+            return new LineReader(in, maxLineBytes);
+        }
+        InputStream text = MarkedText.of(in, maxLineBytes);
+        // A control character as the separator, or a binary value, must not leave the mark in the first key.
+        return new LineReader(keySeparator.isEmpty() ? text : MarkedText.withoutUtf8Mark(text), maxLineBytes);
     }
 
     /** Applies the options to JSON input. */

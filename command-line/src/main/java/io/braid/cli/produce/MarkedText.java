@@ -56,6 +56,13 @@ public final class MarkedText extends InputStream {
         return all;
     }
 
+    /** Returns the input without a leading UTF-8 mark, even if the input is not text. */
+    static InputStream withoutUtf8Mark(InputStream in) throws IOException {
+        PushbackInputStream all = new PushbackInputStream(in, MAX_MARK_BYTES);
+        skip(all, mark(StandardCharsets.UTF_8));
+        return all;
+    }
+
     private static byte[] mark(Charset charset) {
         return "\uFEFF".getBytes(charset);
     }

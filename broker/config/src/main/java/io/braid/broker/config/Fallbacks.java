@@ -107,13 +107,6 @@ final class Fallbacks {
                 .filter(directories -> holdsData(directories) && !holdsData(given));
     }
 
-    /** Returns whether a broker or a controller has used the node's directories. */
-    static boolean holdsData(NodeConfig config) {
-        return Files.isDirectory(config.quorum().directory().resolve("metadata"))
-                || config.logDirectories().stream()
-                        .anyMatch(directory -> Files.exists(directory.resolve(META_PROPERTIES)));
-    }
-
     private static boolean holdsData(String directories) {
         return ConfigType.split(directories)
                 .anyMatch(

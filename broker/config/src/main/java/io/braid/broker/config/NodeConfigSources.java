@@ -201,18 +201,18 @@ public final class NodeConfigSources {
                         || (!early && variables.getOrDefault(unmet.key(), "").startsWith(KafkaVariables.PREFIX));
                 if (neverAccepted) {
                     found.add(unmet);
-                } else if (!early && !node.get(TlsKeys.ALLOW_PLAINTEXT) && !PeerSecurity.keepsPlaintext(node, config)) {
+                } else if (!node.get(TlsKeys.ALLOW_PLAINTEXT) && !PeerSecurity.keepsPlaintext(node)) {
                     found.add(new ConfigProblem(
                             unmet.key(),
                             unmet.value(),
-                            unmet.reason() + "; to join a cluster that uses plaintext, set " + TlsKeys.ALLOW_PLAINTEXT
-                                    + "=true"));
+                            unmet.reason()
+                                    + "; if the cluster uses plaintext and no client can reach its peer ports, set "
+                                    + TlsKeys.ALLOW_PLAINTEXT + "=true"));
                 } else {
-                    // Earlier releases accept such a configuration, so their clusters must keep working.
                     warnings.add("event=peer_listener_open reason=\"" + unmet.message() + "\"");
                 }
             }
-            if (PeerSecurity.unmet(node).isEmpty() && !Fallbacks.holdsData(config)) {
+            if (PeerSecurity.unmet(node).isEmpty()) {
                 PeerSecurity.gap(node).ifPresent(found::add);
             }
             if (found.isEmpty()) {

@@ -117,9 +117,9 @@ public final class PeerSecurity {
                         + "=true if no client can reach controller.listener, raft.listener and inter.broker.listener"));
     }
 
-    /** Returns whether the node has run before, or is set up to join a cluster that an earlier release left in plaintext. */
-    static boolean keepsPlaintext(RawSettings node, NodeConfig config) {
-        return (node.has(TlsKeys.FROM_LISTENERS) && !node.get(TlsKeys.FROM_LISTENERS)) || Fallbacks.holdsData(config);
+    /** Returns whether the node is explicitly set up for a cluster that an earlier release left in plaintext. */
+    static boolean keepsPlaintext(RawSettings node) {
+        return node.has(TlsKeys.FROM_LISTENERS) && !node.get(TlsKeys.FROM_LISTENERS);
     }
 
     private static boolean isController(RawSettings node) {

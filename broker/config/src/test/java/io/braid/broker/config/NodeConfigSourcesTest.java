@@ -108,8 +108,8 @@ class NodeConfigSourcesTest {
     @ParameterizedTest
     @CsvSource({
         "false, '', true, ''",
-        "true, '', false, peer_defaults_kept peer_listener_open peer_listener_open",
-        "true, KAFKA_INTER_BROKER_LISTENER_NAME=SSL, false, peer_defaults_kept peer_listener_open peer_listener_open",
+        "true, BRAID_CLUSTER_ALLOW_PLAINTEXT=true, false, peer_defaults_kept peer_listener_open peer_listener_open",
+        "true, KAFKA_INTER_BROKER_LISTENER_NAME=SSL BRAID_CLUSTER_ALLOW_PLAINTEXT=true, false, peer_defaults_kept peer_listener_open peer_listener_open",
         "true, BRAID_CLUSTER_TLS_FROM_LISTENERS=true, true, ''",
         "true, BRAID_SECURITY_INTER_BROKER_PROTOCOL=SSL, true, ''",
         "true, BRAID_CLUSTER_TLS_FROM_LISTENERS=false, false, peer_listener_open peer_listener_open",
@@ -139,7 +139,7 @@ class NodeConfigSourcesTest {
         "advertised.inter.broker.listener=a:9095, cluster.tls.from.listeners=true",
         "cluster.tls.key.file=k cluster.tls.certificate.file=c cluster.tls.authority.file=a, raft.tls.key.file"
     })
-    void onlyAnExistingNodeStartsWithLessSecurityThanKafkasListeners(String settings, String fix) throws Exception {
+    void nodeWithLessSecurityThanKafkasListenersStartsOnlyIfAccepted(String settings, String fix) throws Exception {
         String file = "listeners=SSL://a:9092 inter.broker.listener.name=SSL controller.listener.names=CONTROLLER"
                 + " listener.security.protocol.map=CONTROLLER:SSL controller.quorum.voters=1@a:9093,2@b:9093 "
                 + settings;
@@ -148,7 +148,17 @@ class NodeConfigSourcesTest {
 
         Files.createFile(directory.resolve("meta.properties"));
 
-        assertThat(PeerSecurity.hasGap(inImage(file, "").parse().values())).isTrue();
+        assertThatThrownBy(() -> inImage(file, "").parse())
+                .hasMessageContainingAll(fix, "cluster.allow.plaintext=true");
+        assertThat(PeerSecurity.hasGap(inImage(file, "BRAID_CLUSTER_ALLOW_PLAINTEXT=true")
+                        .parse()
+                        .values()))
+                .isFalse();
+
+        createEarlyData();
+
+        assertThatThrownBy(() -> inImage(file, "").parse())
+                .hasMessageContainingAll(fix, "cluster.allow.plaintext=true");
     }
 
     @ParameterizedTest
@@ -160,13 +170,15 @@ class NodeConfigSourcesTest {
         "listeners=SASL_SSL://a:9092 controller.quorum.voters=1@a:9093 cluster.tls.key.file=k cluster.tls.certificate.file=c cluster.tls.authority.file=a, true",
         "listeners=PLAINTEXT://a:9092 inter.broker.listener=a:9095, false"
     })
-    void onlyAnExistingSecuredNodeStartsWithOpenPeerPortsUnlessAccepted(String file, boolean gap) throws Exception {
+    void securedNodeWithDataStartsWithOpenPeerPortsOnlyIfAccepted(String file, boolean gap) throws Exception {
+        Files.createFile(directory.resolve("meta.properties"));
         if (gap) {
             assertThatThrownBy(() -> inImage(file, "").parse())
                     .hasMessageContainingAll("tls.key.file", "cluster.allow.plaintext=true");
-            Files.createFile(directory.resolve("meta.properties"));
         }
-        assertThat(PeerSecurity.hasGap(inImage(file, "").parse().values())).isEqualTo(gap);
+        NodeConfig accepted =
+                inImage(file, gap ? "BRAID_CLUSTER_ALLOW_PLAINTEXT=true" : "").parse();
+        assertThat(PeerSecurity.hasGap(accepted.values())).isFalse();
     }
 
     @Test
