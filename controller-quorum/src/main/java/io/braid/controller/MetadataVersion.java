@@ -209,6 +209,9 @@ public final class MetadataVersion {
     /** Brokers that support this level repair damaged logs from each other, even before the cluster has reached it. */
     public static final short REPAIR = 17;
 
+    /** A queue marks the failed records whose content no dead letter has. */
+    public static final short UNCOPIED_RECORDS = 17;
+
     /** From this level on, a conditional append can require any record of its key. */
     public static final short ANY_KEY_RECORD = 17;
 

@@ -110,12 +110,13 @@ class QueueLimitsTest {
     @Test
     @Limit(
             kind = STATE,
-            of = "Dead letters that one queue remembers for a redrive",
+            of = "Dead letters with content that one queue remembers for a redrive",
             value = QueueCore.HISTORY_PERCENT,
             unit = "% of the coordinators' budget",
             error = "The queue reports a problem, and a redrive omits the oldest ones")
     void aQueueWithTooManyDeadLettersReportsIt() throws Exception {
         RawShareMember.configure(admin, GROUP, "dead", "errors.deadletterqueue.topic.name", "dlq.dead");
+        RawShareMember.configure(admin, GROUP, "dead", "errors.deadletterqueue.copy.record.enable", "true");
         failUntil("dead", Acknowledgement.Type.REJECT, "a redrive omits the oldest");
     }
 

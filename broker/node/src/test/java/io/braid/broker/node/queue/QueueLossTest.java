@@ -120,6 +120,31 @@ class QueueLossTest {
         assertThat(receive("extended", "extended", 2)).hasSize(2);
     }
 
+    @Test
+    void defaultRetentionKeepsAFailedJobUntilADeadLetterHasItsContent() throws Exception {
+        String name = source("failed", false, "'retention.ms': -1");
+        configure(name, deadLetters("dlq.failed") + ", 'share.ordering': 'none'");
+        write(name, 3, "{'value': 'v', 'timestamp': " + (System.currentTimeMillis() - 200 * HOUR_MS) + "}");
+        ok(
+                "POST",
+                "queues/failed/acknowledge",
+                "{'receipts': " + receive(name, name, 1).findValues("receipt") + "}");
+        reject(name, name, 2);
+        awaitStatus(name, "\"deadLetters\":2");
+        configure(name, "'errors.deadletterqueue.copy.record.enable': true");
+        ok("PATCH", "topics/failed", "{'settings': {'retention.ms': null}}");
+
+        try (Admin admin = node.admin()) {
+            awaitStatus(name, "their dead letters have no content");
+            awaitLogStart(admin, name, 1);
+            assertThat(ok("POST", "queues/failed/redrive", "{}").get("records").asInt())
+                    .isEqualTo(2);
+
+            reject(name, name, 2);
+            awaitLogStart(admin, name, 3);
+        }
+    }
+
     private static void awaitLogStart(Admin admin, String topic, long offset) {
         TopicPartition partition = new TopicPartition(topic, 0);
         Waits.await("the log start of " + topic)
@@ -239,6 +264,20 @@ class QueueLossTest {
         write(topic, 1, "{'key': 'k', 'value': 'now'}");
 
         assertThat(receive(name, name, 1).at("/0/value").asText()).isEqualTo("now");
+    }
+
+    @Test
+    void anErasedDelayedJobReleasesItsKey() throws Exception {
+        String name = source("erased", false, "");
+        configure(name, "'share.ordering': 'key'");
+        write(name, 2, "{'key': 'ann', 'value': 'old', 'headers': {'braid.deliver.after': '6d'}}");
+        write(name, 1, "{'key': 'bob', 'value': 'first'}");
+        reject(name, name, 1);
+
+        ok("POST", "erasures", "{'topic': 'erased', 'keys': ['ann']}");
+        write(name, 1, "{'key': 'ann', 'value': 'new'}");
+
+        assertThat(receive(name, name, 1).at("/0/value").asText()).isEqualTo("new");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -14,12 +15,15 @@ import java.util.stream.Stream;
 /**
  * The offsets of dead-lettered records, kept for a redrive, in the order in which they failed. Owned by the shard thread.
  *
- * <p>With a dead-letter topic, the history stops growing while the node's queues use more than 35% of their budget. Without
- * one, it forgets nothing, and counts toward the memory at which the queue stops reading.
+ * <p>Records that are copied to a dead-letter topic stop growing the history while the node's queues use more than 35% of their
+ * budget. It forgets no other record, and those count toward the memory at which the queue stops reading.
  */
 final class DeadLetterHistory extends Stored {
     /** The first offset, count, record size, lane and tenant of a range. */
     private static final int WIDTH = 5;
+
+    /** Marks the record size of a range whose content no dead letter has. All ranges of a page have the same mark. */
+    private static final long UNCOPIED = 1L << 32;
 
     private static final int PAGE_RANGES = 32;
     private static final int PAGE_BYTES = 64 + PAGE_RANGES * WIDTH * Long.BYTES;
@@ -51,15 +55,21 @@ final class DeadLetterHistory extends Stored {
                 return 0;
             }
             long before = records();
+            boolean uncopied = isUncopied();
             ranges = ranges().filter(range -> !deleted.covers(range))
                     .map(range -> range.cutAt(deleted.skip(range.first)))
-                    .flatMapToLong(range -> Arrays.stream(fieldsOf(range)))
+                    .flatMapToLong(range -> Arrays.stream(fieldsOf(range, uncopied)))
                     .toArray();
             return before - records();
         }
 
-        static long[] fieldsOf(RecordRange range) {
-            return new long[] {range.first, range.count(), range.recordBytes, range.lane, range.tenant};
+        static long[] fieldsOf(RecordRange range, boolean uncopied) {
+            long size = range.recordBytes | (uncopied ? UNCOPIED : 0);
+            return new long[] {range.first, range.count(), size, range.lane, range.tenant};
+        }
+
+        boolean isUncopied() {
+            return (ranges[2] & UNCOPIED) != 0;
         }
 
         long records() {
@@ -101,13 +111,16 @@ final class DeadLetterHistory extends Stored {
         }
     }
 
-    void add(RecordRange range) {
+    void add(RecordRange range, boolean uncopied) {
         Page page = pages.peekLast();
-        if (page == null || page.id < redriveBelow || page.ranges.length == PAGE_RANGES * WIDTH) {
+        if (page == null
+                || page.id < redriveBelow
+                || page.ranges.length == PAGE_RANGES * WIDTH
+                || page.isUncopied() != uncopied) {
             page = new Page(page == null ? 0 : page.id + 1, new long[0]);
             pages.add(page);
         }
-        long[] added = Page.fieldsOf(range);
+        long[] added = Page.fieldsOf(range, uncopied);
         page.ranges = Arrays.copyOf(page.ranges, page.ranges.length + WIDTH);
         System.arraycopy(added, 0, page.ranges, page.ranges.length - WIDTH, WIDTH);
         changes.put(page);
@@ -150,11 +163,16 @@ final class DeadLetterHistory extends Stored {
         return page.ranges();
     }
 
-    /** Forgets the oldest records until the rest fit. Returns whether it forgot any. A redrive in progress loses nothing. */
+    /** Forgets the oldest copied records until the rest fit. Returns whether it forgot any. A redrive in progress loses nothing. */
     boolean shrinkTo(long maxBytes) {
         int before = pages.size();
-        while (heapBytes() > Math.max(PAGE_BYTES, maxBytes) && !isRedriving()) {
-            takeOldest();
+        Page newest = pages.peekLast();
+        for (Iterator<Page> each = pages.iterator(); each.hasNext() && heapBytes() > maxBytes && !isRedriving(); ) {
+            Page page = each.next();
+            if (page.id != newest.id && !page.isUncopied()) {
+                each.remove();
+                changes.remove(page);
+            }
         }
         return pages.size() < before;
     }
@@ -189,6 +207,21 @@ final class DeadLetterHistory extends Stored {
 
     Stream<RecordRange> ranges() {
         return pages.stream().flatMap(Page::ranges);
+    }
+
+    /** Returns the lowest offset of all records or of the uncopied ones, or {@link Long#MAX_VALUE} if there are none. */
+    long firstOffset(boolean all) {
+        long first = Long.MAX_VALUE;
+        for (Page page : pages) {
+            for (int at = 0; at < page.ranges.length && (all || page.isUncopied()); at += WIDTH) {
+                first = Math.min(first, page.ranges[at]);
+            }
+        }
+        return first;
+    }
+
+    long copiedHeapBytes() {
+        return PAGE_BYTES * pages.stream().filter(page -> !page.isUncopied()).count();
     }
 
     /** Counts the records that are, or are not, being redriven. */

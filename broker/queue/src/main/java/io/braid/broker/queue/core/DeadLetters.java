@@ -8,6 +8,7 @@ import io.braid.broker.queue.store.Row;
 import io.braid.broker.queue.store.Stored;
 import io.braid.broker.share.AcquiredRange;
 import io.braid.broker.share.QueueEvents;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -111,7 +112,7 @@ final class DeadLetters extends Stored {
                     this::createIntent,
                     this::retry);
         } else {
-            archive(pending); // without a topic, a redrive can still offer these records
+            archive(pending, false); // without a topic, a redrive can still offer these records
         }
     }
 
@@ -155,7 +156,10 @@ final class DeadLetters extends Stored {
                 content(),
                 queue.delaySyntax());
         QueueIo io = queue.io();
-        queue.await(queue.committed().thenCompose(done -> io.send(batch)), this::onSent, this::onFailed);
+        queue.await(
+                queue.committed().thenCompose(done -> io.send(batch)),
+                error -> onSent(error, batch.content()),
+                this::onFailed);
     }
 
     private Content content() {
@@ -187,7 +191,7 @@ final class DeadLetters extends Stored {
         queue.report(
                 "Offset " + stopped.get(0).first
                         + " failed, but is already a dead letter, and another one would circulate between groups. Keep dead-letter topics out of the workers' subscriptions and views.");
-        archive(stopped);
+        archive(stopped, false);
     }
 
     /** Returns the intent's records to the pending ones. Another batch can reuse only sequence numbers that are certainly unused. */
@@ -205,7 +209,7 @@ final class DeadLetters extends Stored {
         }
     }
 
-    private void onSent(Errors error) {
+    private void onSent(Errors error, Content sent) {
         busy = false;
         int records = intent.stream().mapToInt(RecordRange::count).sum();
         if (error == Errors.NONE || error == Errors.DUPLICATE_SEQUENCE_NUMBER) {
@@ -224,7 +228,7 @@ final class DeadLetters extends Stored {
                     destination.producerId(),
                     (destination.sequence() + records) & Integer.MAX_VALUE);
             changes.remove(this);
-            archive(intent);
+            archive(intent, sent == Content.COPIED);
             return;
         }
         if (error == Errors.MESSAGE_TOO_LARGE && records > 1) {
@@ -256,17 +260,18 @@ final class DeadLetters extends Stored {
                                 .equals(queue.settings().deadLetters().topic()));
     }
 
-    private void archive(Collection<RecordRange> done) {
+    private void archive(Collection<RecordRange> done, boolean copied) {
+        boolean marks = queue.image().metadataVersion() >= MetadataVersion.UNCOPIED_RECORDS;
         long maxBytes = queue.memory().historyLimitBytes(history.heapBytes());
         for (RecordRange range : done) {
             ranges.remove(range);
-            history.add(range);
+            history.add(range, marks && !copied);
         }
         done.clear();
         backoffMs = 0;
         problem = "";
         queue.requireWrite();
-        if (queue.writesDeadLetters() && history.shrinkTo(maxBytes)) {
+        if (queue.copiesFailedRecords() && history.shrinkTo(maxBytes)) {
             queue.report(
                     "The queue has no memory to remember more dead letters, so a redrive omits the oldest ones. They remain in the dead-letter topic.");
         }

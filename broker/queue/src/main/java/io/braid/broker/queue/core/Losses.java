@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 /**
  * Prepares a queue's {@link RetentionCheck}s, and reports the unfinished records that are deleted or about to be. Owned by the shard thread.
  *
- * <p>The log start offset reveals most deletions. In views and compacted topics, a check also looks up a bounded number
- * of ranges in rotation. A trail or span counts its lost records when a rescan finds fewer than it stored. A view's expiry mark
+ * <p>The log start offset reveals most deletions. A check also looks up a bounded number of ranges in rotation: those
+ * that block a key, and in views and compacted topics, the others too.
+ * A trail or span counts its lost records when a rescan finds fewer than it stored. A view's expiry mark
  * reveals that retention has deleted unread records, but not how many.
  */
 final class Losses {
@@ -81,8 +82,10 @@ final class Losses {
                 intake.cursor(),
                 intake.passed(),
                 oldest,
+                queue.writesDeadLetters() ? queue.firstKeptOffset(unfinished.history) : intake.cursor(),
                 Optional.of(latest).filter(delay -> delay.offset() >= 0),
                 RecordRange.offsetsOf(ranges),
+                RecordRange.offsetsOf(redrive ? Stream.empty() : slice(blocking, MAX_BLOCKING_RANGES, round)),
                 unread);
     }
 

@@ -90,8 +90,11 @@ final class QueueMemory {
     /** Returns whether the cursor may pass more records. */
     boolean mayAdmit() {
         Unfinished unfinished = queue.unfinished();
-        long forgettable = queue.writesDeadLetters() ? unfinished.history.heapBytes() : 0;
-        return mayGrow() || (unfinished.heapBytes() - forgettable < QueueBudget.SLOT_BYTES && takeSlot());
+        if (mayGrow()) {
+            return true;
+        }
+        long forgettable = queue.copiesFailedRecords() ? unfinished.history.copiedHeapBytes() : 0;
+        return unfinished.heapBytes() - forgettable < QueueBudget.SLOT_BYTES && takeSlot();
     }
 
     private boolean takeSlot() {

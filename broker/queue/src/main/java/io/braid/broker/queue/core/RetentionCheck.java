@@ -11,8 +11,10 @@ import java.util.Optional;
  * @param queue identifies the instance of the queue, which a reset or reload replaces
  * @param passed the number of records that this instance's cursor has passed
  * @param oldestOffset the lowest unfinished offset that does not wait for a delay, or the cursor
+ * @param keptOffset the lowest offset that is kept for a redrive although the group has a dead-letter topic, or the cursor
  * @param latest the delay that ends last
  * @param ranges ascending offsets to look up, in case they were deleted from the middle of the log
+ * @param blocking the waiting ones among {@code ranges} that block other records; any topic can lose them to an erasure
  * @param unread the sample of the previous check
  */
 public record RetentionCheck(
@@ -21,8 +23,10 @@ public record RetentionCheck(
         long cursor,
         long passed,
         long oldestOffset,
+        long keptOffset,
         Optional<Delay> latest,
         List<AcquiredRange> ranges,
+        List<AcquiredRange> blocking,
         Optional<Unread> unread) {
     /** Returns the offset from which the snapshot of the log must be readable. */
     public long lowestOffset() {
@@ -30,13 +34,14 @@ public record RetentionCheck(
                 latest.map(Delay::offset).orElse(oldestOffset),
                 unread.map(Unread::witness).orElse(oldestOffset));
         return Math.min(
-                Math.min(oldestOffset, probes),
+                Math.min(Math.min(oldestOffset, keptOffset), probes),
                 ranges.isEmpty() ? oldestOffset : ranges.get(0).firstOffset());
     }
 
     /** Creates a check for a partition that has only a cursor. */
     public static RetentionCheck ofCursor(QueueId id, long cursor) {
-        return new RetentionCheck(id, id, cursor, 0, cursor, Optional.empty(), List.of(), Optional.empty());
+        return new RetentionCheck(
+                id, id, cursor, 0, cursor, cursor, Optional.empty(), List.of(), List.of(), Optional.empty());
     }
 
     public static String describeLoss(long records, boolean atLeast) {

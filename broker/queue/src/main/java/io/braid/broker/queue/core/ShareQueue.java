@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -512,6 +511,10 @@ final class ShareQueue implements QueueTable.Entry {
                 && !settings.deadLetters().topic().equals(topicName);
     }
 
+    boolean copiesFailedRecords() {
+        return writesDeadLetters() && settings.deadLetters().copiesRecords();
+    }
+
     DelaySyntax delaySyntax() {
         return image().metadataVersion() >= MetadataVersion.QUEUE_TIME_FORMS
                 ? DelaySyntax.EXTENDED
@@ -523,11 +526,12 @@ final class ShareQueue implements QueueTable.Entry {
         if (unfinished == null) {
             return intake.cursor();
         }
-        boolean keepsHistory = !writesDeadLetters() || unfinished.history.isRedriving();
-        return LongStream.concat(
-                        unfinished.firstOffsets(),
-                        keepsHistory ? unfinished.history.ranges().mapToLong(range -> range.first) : LongStream.empty())
-                .reduce(intake.cursor(), Math::min);
+        return unfinished.firstOffsets().reduce(firstKeptOffset(unfinished.history), Math::min);
+    }
+
+    /** Returns the lowest offset that is kept for a redrive, or the cursor. Older releases did not mark uncopied records. */
+    long firstKeptOffset(DeadLetterHistory history) {
+        return Math.min(intake.cursor(), history.firstOffset(!copiesFailedRecords() || history.isRedriving()));
     }
 
     boolean isFinishedThrough(long offset) {

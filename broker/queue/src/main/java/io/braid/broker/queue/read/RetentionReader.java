@@ -47,8 +47,8 @@ public final class RetentionReader {
     public RetentionCheck.Result run(long nowMs) throws IOException {
         boolean view = log.topic.isView();
         boolean hasGaps = view || retentions.apply(log.topic.id()).compacts();
-        DeletedOffsets deleted =
-                new DeletedOffsets(log.snapshot.logStartOffset(), findGaps(hasGaps ? check.ranges() : List.of()));
+        DeletedOffsets deleted = new DeletedOffsets(
+                log.snapshot.logStartOffset(), findGaps(hasGaps ? check.ranges() : check.blocking()));
         long unread = log.countFrom(check.cursor());
         Optional<Expiry> next = unread > 0 ? firstExpiry(check.cursor(), endOffset) : Optional.empty();
         return new RetentionCheck.Result(
@@ -114,6 +114,13 @@ public final class RetentionReader {
                 return "A record is due at " + Instant.ofEpochMilli(delay.dueMs())
                         + ", but can be deleted earlier. Raise retention.ms.";
             }
+        }
+        Optional<Expiry> kept = firstExpiry(check.keptOffset(), Math.min(check.cursor(), endOffset))
+                .filter(batch -> batch.waits() && batch.atMs() <= nowMs);
+        if (kept.isPresent()) {
+            return "Failed records have kept their topic from expiring since "
+                    + Instant.ofEpochMilli(kept.get().atMs())
+                    + ", because their dead letters have no content. Set errors.deadletterqueue.copy.record.enable=true and run braid queues redrive, or set retention.ms to let them expire.";
         }
         return nearsSizeLimit()
                 ? "The backlog exceeds " + WARNING_PERCENT

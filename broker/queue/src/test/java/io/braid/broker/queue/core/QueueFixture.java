@@ -231,7 +231,7 @@ final class QueueFixture implements QueueIo {
                                 ordering,
                                 true,
                                 backoff,
-                                new QueueSettings.DeadLetters(deadLetterTopic ? DEAD.name() : "", false)),
+                                new QueueSettings.DeadLetters(deadLetterTopic ? DEAD.name() : "", true)),
                         (queue, listener) -> open(listener),
                         (topicId, timestampMs, startLsn, listener) -> {
                             throw new AssertionError("the topic is not wide");
