@@ -7,6 +7,7 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.reader.Page;
 import io.braid.broker.reader.Subscription;
 import io.braid.protocol.runtime.NodeRuntime;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends a stream as server-sent events, one chunk at a time. Any failure ends the response, and the client receives the
- * error when it reconnects. Owned by the request's event loop.
+ * error when it reconnects. Text that is not UTF-8 also causes an {@code error} event. Owned by the request's event loop.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure ends the response
 final class StreamEvents {
@@ -29,6 +30,13 @@ final class StreamEvents {
     private static final byte[] HEARTBEAT = ":\n\n".getBytes(StandardCharsets.UTF_8);
     private static final byte[] RETRY = "retry:1000\n".getBytes(StandardCharsets.UTF_8);
     private static final int MAX_HELD_BYTES = 4 << 20;
+
+    private static final String NOT_UTF8 = "NOT_UTF8";
+    private static final String NOT_UTF8_MESSAGE =
+            "the text is not valid UTF-8 or has an incomplete character, which server-sent events cannot carry; read it with live=long-poll";
+    private static final byte[] NOT_UTF8_EVENT = ("event: error\ndata:{\"error\":{\"code\":\"" + NOT_UTF8
+                    + "\",\"message\":\"" + NOT_UTF8_MESSAGE + "\"}}\n\n")
+            .getBytes(StandardCharsets.UTF_8);
 
     /** A line break becomes six bytes. */
     private static final int MAX_EXPANSION = 6;
@@ -60,6 +68,7 @@ final class StreamEvents {
     /** Reserves memory before the response starts, so that an exhausted budget results in an error status. */
     static Response open(Call call, StreamSource source, ReadRequest request, Chunk first) {
         StreamEvents events = new StreamEvents(call, source, request, first);
+        events.requireUtf8(first, events.isIncomplete(first));
         events.charge(0);
         if (!first.closed()) {
             events.subscription = source.subscribe(first);
@@ -88,14 +97,13 @@ final class StreamEvents {
         }
     }
 
-    /** Stops waiting for the rest of a character after a full interval, because the text may not be UTF-8. */
+    /** Fails after waiting a full interval for the rest of a character, because the text may not be UTF-8. */
     private void heartbeat() {
         if (unsent != null && overdue) {
-            sendUnshared(unsent);
-        } else {
-            overdue = true;
-            send(HEARTBEAT, false);
+            throw notUtf8();
         }
+        overdue = true;
+        send(HEARTBEAT, false);
     }
 
     private void onPage(Page page) {
@@ -111,14 +119,18 @@ final class StreamEvents {
         } else {
             Encoding encoding = new Encoding(source.format(), request.nextCursor(runtime.wallMs()), chunk.closed());
             send(
-                    page.encoded(encoding, shared -> chunk.events(encoding.format(), encoding.cursor())
-                            .next()),
+                    page.encoded(encoding, shared -> {
+                        requireUtf8(chunk, false);
+                        return chunk.events(encoding.format(), encoding.cursor()).next();
+                    }),
                     chunk.closed());
         }
     }
 
     private void offer(Chunk chunk) {
-        if (isIncomplete(chunk)) {
+        boolean incomplete = isIncomplete(chunk);
+        requireUtf8(chunk, incomplete);
+        if (incomplete) {
             unsent = chunk;
             overdue = false;
             charge(0);
@@ -139,6 +151,16 @@ final class StreamEvents {
         return !chunk.closed()
                 && chunk.body().length < MAX_HELD_BYTES
                 && source.format().endsInsideCharacter(chunk.body());
+    }
+
+    private void requireUtf8(Chunk chunk, boolean continues) {
+        if (!source.format().fitsEvents(chunk.body(), continues)) {
+            throw notUtf8();
+        }
+    }
+
+    private static HttpError notUtf8() {
+        return new HttpError(HttpResponseStatus.NOT_ACCEPTABLE, NOT_UTF8, NOT_UTF8_MESSAGE);
     }
 
     private void send(byte[] events, boolean last) {
@@ -174,7 +196,11 @@ final class StreamEvents {
                     || cause instanceof RejectedExecutionException)) {
                 LOG.error("event=follow_failed topic={}", StreamPath.topic(call.path("path")), cause);
             }
-            stream.end();
+            if (cause instanceof HttpError error && error.code().equals(NOT_UTF8)) {
+                stream.send(NOT_UTF8_EVENT).thenRun(stream::end);
+            } else {
+                stream.end();
+            }
             return null;
         });
     }

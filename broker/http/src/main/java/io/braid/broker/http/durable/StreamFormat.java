@@ -2,6 +2,8 @@ package io.braid.broker.http.durable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
@@ -85,12 +87,26 @@ enum StreamFormat {
 
     /** Returns whether text ends with an incomplete UTF-8 sequence, which an event cannot carry. */
     boolean endsInsideCharacter(byte[] body) {
+        return incompleteBytes(body) > 0;
+    }
+
+    /**
+     * Returns whether events can carry a body without replacing bytes.
+     *
+     * @param continues whether more data may complete the last character
+     */
+    boolean fitsEvents(byte[] body, boolean continues) {
+        int length = body.length - (continues ? incompleteBytes(body) : 0);
+        return this != TEXT || ByteBufUtil.isText(Unpooled.wrappedBuffer(body, 0, length), UTF_8);
+    }
+
+    private int incompleteBytes(byte[] body) {
         for (int length = 1; this == TEXT && length <= Math.min(3, body.length); length++) {
             int leadingOnes = Integer.numberOfLeadingZeros(~(body[body.length - length] << 24));
             if (leadingOnes != 1) {
-                return leadingOnes > length;
+                return leadingOnes > length ? length : 0;
             }
         }
-        return false;
+        return 0;
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.node.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -165,16 +166,39 @@ class DurableStreamsTest {
         write("PUT", "bytes", "", "content-type", "text/plain");
         try (Stream<String> lines = follow("bytes")) {
             for (byte one : "🙂".getBytes(UTF_8)) {
-                http.client()
-                        .send(
-                                http.request(ROOT + "bytes", "content-type", "text/plain")
-                                        .POST(BodyPublishers.ofByteArray(new byte[] {one}))
-                                        .build(),
-                                BodyHandlers.discarding());
+                appendText("bytes", new byte[] {one});
             }
             assertThat(lines.filter(line -> line.matches("data:[^{]*")).findFirst())
                     .contains("data:🙂");
         }
+    }
+
+    @Test
+    void eventsNeverReplaceBytesThatAreNotUtf8() throws Exception {
+        List<String> texts = List.of("café x", "café café", "é".repeat(100_000) + "x", "café");
+        for (int i = 0; i < texts.size(); i++) {
+            String path = "latin/" + i;
+            write("PUT", path, "", "content-type", "text/plain; charset=iso-8859-1");
+            try (Stream<String> lines = follow(path)) {
+                appendText(path, texts.get(i).getBytes(ISO_8859_1));
+                if (texts.get(i).equals("café")) { // only the closure shows that the last character stays incomplete
+                    write("POST", path, "", "stream-closed", "true");
+                }
+                assertThat(String.join("\n", lines.toList()))
+                        .contains("event: error\ndata:{\"error\":{\"code\":\"NOT_UTF8\"")
+                        .doesNotContain("event: data");
+            }
+            assertRejected(http.get(ROOT + path + "?offset=-1&live=sse"), 406, "live=long-poll");
+        }
+    }
+
+    private void appendText(String path, byte[] text) throws Exception {
+        http.client()
+                .send(
+                        http.request(ROOT + path, "content-type", "text/plain")
+                                .POST(BodyPublishers.ofByteArray(text))
+                                .build(),
+                        BodyHandlers.discarding());
     }
 
     @Test
