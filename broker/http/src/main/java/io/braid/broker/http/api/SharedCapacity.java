@@ -58,17 +58,30 @@ public final class SharedCapacity {
 
     /**
      * Reserves memory that a request of the stream listener keeps until it ends, in addition to the lease's size, or throws an {@link HttpError}.
-     * Such requests leave half of the pool to Kafka clients.
+     * Such requests leave half of the pool to Kafka clients, or a quarter if their user holds little.
      */
-    Lease open(Principal user, Principal holder, long baseSize) {
+    synchronized Lease open(Principal user, Principal holder, long baseSize) {
         Lease lease = new Lease(user, holder, 0, baseSize);
-        while (pool.isScarceFor(STREAMS)) {
+        while (pool.isScarceFor(STREAMS) && !mayUseReserve(user)) {
             if (!lease.revokeAnother(false)) {
+                lease.check(baseSize); // reports an exceeded share in preference to a full heap
                 throw heapFull();
             }
         }
         lease.resize(0);
         return lease;
+    }
+
+    private boolean mayUseReserve(Principal user) {
+        long limit = poolLimit();
+        return !user.equals(Principal.ANONYMOUS)
+                && byUser.getOrDefault(user, 0L) <= limit / 16
+                && used < limit - limit / 4;
+    }
+
+    /** Returns the amount that the pool currently allows the stream listener. The cap prevents an overflow. */
+    private long poolLimit() {
+        return Math.max(0, used + Math.min(2 * total, pool.availableTo(STREAMS)));
     }
 
     synchronized long used() {
@@ -225,8 +238,9 @@ public final class SharedCapacity {
             if (!holder.equals(user) && exceeds(holder, holderShare, more)) {
                 throw overShare("the holder of a token", holderShare);
             }
-            long share = total * HttpLimits.USER_PERCENT / 100;
             boolean anonymous = user.equals(Principal.ANONYMOUS);
+            long limit = baseSize > 0 && !anonymous ? Math.min(total, poolLimit()) : total;
+            long share = limit * HttpLimits.USER_PERCENT / 100;
             while (!anonymous && exceeds(user, share, more)) {
                 if (!revokeAnother(true)) {
                     throw overShare("a user", share);

@@ -121,7 +121,8 @@ final class StreamEvents {
             send(
                     page.encoded(encoding, shared -> {
                         requireUtf8(chunk, false);
-                        return chunk.events(encoding.format(), encoding.cursor()).next();
+                        return chunk.events(encoding.format(), encoding.cursor())
+                                .next();
                     }),
                     chunk.closed());
         }

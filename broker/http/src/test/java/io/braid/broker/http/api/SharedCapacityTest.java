@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.Principal;
+import io.braid.protocol.network.SharedBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,24 @@ class SharedCapacityTest {
         assertThat(take(BOB, 400)).isEqualTo(200);
         assertThat(take(BOB, 11)).isEqualTo(503);
         assertThat(take(new Principal("User", "admin"), 100)).isEqualTo(200);
+    }
+
+    @Test
+    void userWhoFillsASmallHeapDoesNotLockOutOthers() {
+        SharedBudget heap = new SharedBudget("heap", 1600, true);
+        SharedCapacity streams = new SharedCapacity("bytes", 1600, 0, heap);
+        Lease admitted = streams.open(ALICE, ALICE, 10);
+        streams.open(ALICE, ALICE, 10).add(580);
+        assertThatThrownBy(() -> admitted.add(100)).hasMessageContaining("a user may have at most 600 ");
+
+        heap.adjust(new Principal("User", "kafka"), 100);
+        assertThatThrownBy(() -> streams.open(ALICE, ALICE, 10))
+                .isInstanceOfSatisfying(
+                        HttpError.class, e -> assertThat(e.status().code()).isEqualTo(429));
+        streams.open(BOB, BOB, 10);
+        streams.open(BOB, BOB, 10).add(80);
+        assertThat(streams.used()).isEqualTo(700);
+        assertThatThrownBy(() -> streams.open(BOB, BOB, 10)).hasMessageContaining("its heap has no room");
     }
 
     @Test

@@ -475,6 +475,21 @@ class HttpLimitsTest {
         assertThat(readHead(working)).startsWith("HTTP/1.1 200 ");
     }
 
+    @Test
+    void stalledUploadsHoldOnlyTheMemoryOfTheirBytes() throws Exception {
+        String body = "{\"value\":1}" + " ".repeat(HttpLimits.MAX_BODY_BYTES - 11);
+        List<Socket> uploads = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            uploads.add(
+                    send(head("alice", "POST", RECORDS, "Content-Length: " + body.length()) + body.substring(0, 5)));
+        }
+        assertServes();
+        for (Socket upload : uploads) {
+            upload.getOutputStream().write(body.substring(5).getBytes(ISO_8859_1));
+            assertThat(readHead(upload)).startsWith("HTTP/1.1 200 ");
+        }
+    }
+
     // ---- clients
 
     private static String repeat(String element, int count) {
