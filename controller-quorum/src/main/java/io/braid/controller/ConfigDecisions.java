@@ -75,7 +75,7 @@ final class ConfigDecisions {
                 items.add(Item.failed(name, Errors.INVALID_CONFIG, problem.get()));
                 continue;
             }
-            topic.ifPresent(changed -> PlacementEpochs.update(changed, after));
+            topic.ifPresent(changed -> PlacementEpochs.update(changed, after, image.metadataVersion()));
             if (ofTopic
                     && image.metadataVersion() >= MetadataVersion.PAUSE_OWNERS
                     && names(change, RetentionPause.TOPIC_KEY)

@@ -215,6 +215,9 @@ public final class MetadataVersion {
     /** From this level on, a conditional append can require any record of its key. */
     public static final short ANY_KEY_RECORD = 17;
 
+    /** From this level on, a topic whose partitioner was removed has a placement epoch above 0. */
+    public static final short REMOVED_PARTITIONERS = 17;
+
     /** From this level on, heartbeat responses have the metadata version that all unfenced brokers have applied. */
     public static final short APPLIED_VERSIONS = 17;
 

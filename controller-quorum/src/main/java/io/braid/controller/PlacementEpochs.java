@@ -14,11 +14,13 @@ import org.apache.kafka.common.protocol.Errors;
 final class PlacementEpochs {
     private PlacementEpochs() {}
 
-    /** Puts the topic's epoch into its next configs, and raises it if they introduce another partitioner. */
-    static void update(TopicImage topic, Map<String, String> next) {
+    /** Puts the topic's epoch into its next configs, and raises it if they introduce another partitioner, or remove the original one. */
+    static void update(TopicImage topic, Map<String, String> next, int metadataVersion) {
         KeyPlacement old = topic.keyPlacement();
         KeyPartitioner partitioner = partitionerIn(next);
-        int epoch = old.epoch() + (partitioner != KeyPartitioner.NONE && partitioner != old.partitioner() ? 1 : 0);
+        boolean counts = partitioner != KeyPartitioner.NONE
+                || (old.epoch() == 0 && metadataVersion >= MetadataVersion.REMOVED_PARTITIONERS);
+        int epoch = old.epoch() + (counts && partitioner != old.partitioner() ? 1 : 0);
         next.compute(TopicImage.PLACEMENT_EPOCH, (key, value) -> epoch == 0 ? null : Integer.toString(epoch));
     }
 

@@ -50,9 +50,9 @@ class PlacementEpochsTest {
         "murmur2, murmur2, MURMUR2, 0, true",
         "murmur2, other, MURMUR2, 0, true",
         "murmur2, crc32, CRC32, 1, false",
-        "murmur2, delete, NONE, 0, false",
-        "murmur2, delete murmur2, MURMUR2, 1, false",
-        "murmur2, none murmur2, MURMUR2, 1, false",
+        "murmur2, delete, NONE, 1, false",
+        "murmur2, delete murmur2, MURMUR2, 2, false",
+        "murmur2, none murmur2, MURMUR2, 2, false",
         "none, fnv1a, FNV1A, 1, false",
         "none, fnv1a replace, NONE, 1, false",
         "none, fnv1a replace fnv1a other, FNV1A, 2, false"
@@ -86,7 +86,7 @@ class PlacementEpochsTest {
         alter(false, Operation.delete(KEY));
         assertThat(apply(growth()).ok()).isTrue();
         alter(false, Operation.set(KEY, "crc32"));
-        assertThat(placement()).isEqualTo(new KeyPlacement(KeyPartitioner.CRC32, 6, 1));
+        assertThat(placement()).isEqualTo(new KeyPlacement(KeyPartitioner.CRC32, 6, 2));
     }
 
     @Test

@@ -133,6 +133,8 @@ final class KeyAppend {
                 await(owner.routes.fetch(batch.topic()), topic -> advance());
             } else if (expected == null) {
                 findAbsentVersion(route());
+            } else if (expected.isOnlyOutsideHome()) {
+                readKey(this::onReadOutsideHome);
             } else {
                 send(route());
             }
@@ -216,9 +218,29 @@ final class KeyAppend {
             expected = KeyVersion.absent(route.id(), route.keyPlacement().fingerprint());
             send(route);
         } else {
-            obstacle = "the read of the key has not completed";
-            KeyQuery latest = KeyQuery.latest(batch.topic(), List.of(batch.key()));
-            await(KeyReads.read(cluster, latest, cluster.config().requestTimeout()), this::onRead);
+            readKey(this::onRead);
+        }
+    }
+
+    private void readKey(Consumer<KeyResult> next) {
+        obstacle = "the read of the key has not completed";
+        KeyQuery latest = KeyQuery.latest(batch.topic(), List.of(batch.key()));
+        await(KeyReads.read(cluster, latest, cluster.config().requestTimeout()), next);
+    }
+
+    /** Leaves the decision to the home's leader, unless the key has lost all its records. */
+    private void onReadOutsideHome(KeyResult read) {
+        boolean outdated = read.page().next().topicId().equals(expected.topicId())
+                && read.placement().fingerprint() < expected.fingerprint();
+        if (!read.page().records().isEmpty()) {
+            expected = expected.inHome();
+            advance();
+        } else if (outdated || read.page().more() || read.page().pending()) {
+            retry(KeyCondition.UNDECIDED.exception("the key's last record is not known yet"));
+        } else {
+            fail(new KeyConflictException(
+                    "the key " + KeyText.quote(batch.key()) + " no longer has the records of version " + expected,
+                    read.page().version().filter(expected.inHome()::equals).map(KeyVersion::toString)));
         }
     }
 

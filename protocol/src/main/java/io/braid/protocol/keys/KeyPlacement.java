@@ -8,7 +8,8 @@ import java.util.stream.Stream;
  * The rule that assigns the keys of a topic to partitions. Brokers get it from {@code TopicImage.keyPlacement()}, and
  * clients from {@code TopicRoute.keyPlacement()}.
  *
- * @param epoch the number of times that the partitioner was set on a topic that could already have records
+ * @param epoch the number of times that the partitioner was set on a topic that could already have records. The
+ *     removal of the topic's original partitioner also counts
  */
 public record KeyPlacement(KeyPartitioner partitioner, int partitionCount, int epoch) {
     /** Returns the placement of a topic without {@code key.partitioner}. */

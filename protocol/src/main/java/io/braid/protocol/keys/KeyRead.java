@@ -145,7 +145,8 @@ final class KeyRead {
             for (ReadKeysResponse response : responses) {
                 results.add(response.results().get(key));
             }
-            PageBuilder page = unfinished == null ? new PageBuilder(query) : unfinished;
+            PageBuilder page =
+                    unfinished == null ? new PageBuilder(query, query.keys().get(pages.size())) : unfinished;
             page.add(results, last.topicId(), placement(), query.maxBytes() - pagesBytes, pagesBytes == 0);
             unfinished = page;
             if (!page.isComplete()) {

@@ -14,12 +14,15 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset, long times
     public static final long NO_RECORD = -1;
 
     private static final long ANY_RECORD = Long.MAX_VALUE;
+    /** The timestamp that marks {@link #onlyOutsideHome}. Release 0.5.0 parses such a version as {@link #absent}. */
+    private static final long OUTSIDE_HOME = -2;
+
     private static final String NO_RECORD_TEXT = "none";
     private static final int RADIX = 36;
 
     public KeyVersion {
         Objects.requireNonNull(topicId);
-        timestampMs = offset == NO_RECORD ? -1 : timestampMs;
+        timestampMs = offset == NO_RECORD && timestampMs != OUTSIDE_HOME ? -1 : timestampMs;
         if (fingerprint <= 0 || offset < NO_RECORD) {
             throw new IllegalArgumentException("invalid key version: fingerprint=" + fingerprint + " offset=" + offset);
         }
@@ -70,6 +73,21 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset, long times
         return offset == ANY_RECORD;
     }
 
+    /** Returns the version of a key that has records, but none in its home. */
+    KeyVersion onlyOutsideHome() {
+        return withRecord(NO_RECORD, OUTSIDE_HOME);
+    }
+
+    /** Returns whether an append must first read the key, because the home's leader cannot see whether its records remain. */
+    public boolean isOnlyOutsideHome() {
+        return offset == NO_RECORD && timestampMs == OUTSIDE_HOME;
+    }
+
+    /** Returns the part of this version that the home's leader can check. */
+    public KeyVersion inHome() {
+        return isOnlyOutsideHome() ? absent(topicId, fingerprint) : this;
+    }
+
     public KeyVersion withRecord(long newOffset, long newTimestampMs) {
         return new KeyVersion(topicId, fingerprint, newOffset, newTimestampMs);
     }
@@ -78,6 +96,8 @@ public record KeyVersion(Uuid topicId, long fingerprint, long offset, long times
     @Override
     public String toString() {
         return topicId + "." + Long.toString(fingerprint, RADIX) + "."
-                + (offset == NO_RECORD ? NO_RECORD_TEXT : offset + "." + Long.toString(timestampMs, RADIX));
+                + (offset == NO_RECORD && !isOnlyOutsideHome()
+                        ? NO_RECORD_TEXT
+                        : offset + "." + Long.toString(timestampMs, RADIX));
     }
 }

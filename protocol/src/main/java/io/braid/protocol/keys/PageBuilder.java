@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 /** Merges the leaders' results for one key into a page, over one or more rounds of requests. Used by one thread. */
 final class PageBuilder {
     private final KeyQuery query;
+    private final byte[] key;
     private final List<KeyRecord> records = new ArrayList<>();
     private final Map<Integer, Long> next = new HashMap<>();
     private final Map<Integer, Integer> epochs = new HashMap<>();
@@ -22,6 +23,7 @@ final class PageBuilder {
     private boolean truncated;
     private boolean erased;
     private boolean unordered;
+    private boolean outsideHome;
     private boolean full;
     private KeyTrail trail;
     private Optional<KeyVersion> version = Optional.empty();
@@ -32,8 +34,9 @@ final class PageBuilder {
     private long logStartOffset = -1;
     private long lastStableOffset = -1;
 
-    PageBuilder(KeyQuery query) {
+    PageBuilder(KeyQuery query, byte[] key) {
         this.query = query;
+        this.key = key;
         trail = query.position().map(KeyPosition::trail).orElse(KeyTrail.NONE);
         trail = trail.with(trail.hasRecord() && !query.backward(), trail.partial());
         query.position().ifPresent(start -> {
@@ -92,10 +95,11 @@ final class PageBuilder {
         boolean noneEarlier = true;
         boolean partial = trail.partial();
         int partitions = 0;
+        outsideHome = query.backward() && hasRecordOutsideHome(placement);
         for (Result result : results) {
             noneEarlier &= result.noneEarlier();
             erased |= result.erased();
-            partial |= result.partial() && !(query.backward() && more);
+            partial |= result.partial() && (outsideHome || !(query.backward() && more));
             partitions += result.unorderedPartitions();
         }
         erased |= noneEarlier && !overtaken && !truncated;
@@ -111,6 +115,14 @@ final class PageBuilder {
                 partial,
                 trail.broken() || overtaken || truncated || erased || unwatched,
                 placement.epoch());
+    }
+
+    private boolean hasRecordOutsideHome(KeyPlacement placement) {
+        if (placement.isHomeComplete() || query.partition() != KeyQuery.ALL_PARTITIONS) {
+            return false;
+        }
+        int home = placement.hasHomes() ? placement.home(key) : -1;
+        return records.stream().anyMatch(record -> record.partition() != home);
     }
 
     /** Returns the result with the next record, or -1 if there is none or a leader's next record is still unknown. */
@@ -184,6 +196,11 @@ final class PageBuilder {
         return new KeyPosition(topicId, next, epochs, trail);
     }
 
+    private KeyVersion withEarlierRecords(KeyVersion inHome) {
+        boolean exists = trail.hasRecord() || !records.isEmpty();
+        return exists && inHome.offset() == KeyVersion.NO_RECORD ? inHome.onlyOutsideHome() : inHome;
+    }
+
     KeyPage build(Uuid topicId) {
         return new KeyPage(
                 records,
@@ -196,7 +213,8 @@ final class PageBuilder {
                 erased,
                 trail.partial() || trail.broken(),
                 unordered,
-                trail.broken() ? Optional.empty() : version,
+                outsideHome,
+                trail.broken() ? Optional.empty() : version.map(this::withEarlierRecords),
                 logStartOffset,
                 lastStableOffset);
     }

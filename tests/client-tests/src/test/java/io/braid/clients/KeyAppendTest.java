@@ -327,6 +327,7 @@ class KeyAppendTest {
         int home = new KeyPlacement(KeyPartitioner.MURMUR2, 5, 1).home("a".getBytes(UTF_8));
         assertThat(home).isNotZero();
         String before = producer.sendIfAbsent(record("grown", "a")).get().version();
+        producer.sendIfAbsent(record("grown", "c")).get();
         var growth = Map.of("grown", NewPartitions.increaseTo(5));
         assertThatThrownBy(() -> cluster.admin().createPartitions(growth).all().get())
                 .hasMessageContaining("remove key.partitioner");
@@ -350,6 +351,17 @@ class KeyAppendTest {
         assertThat(producer.sendIfVersionIs(current, record("grown", "a")).get().records())
                 .extracting(RecordMetadata::partition)
                 .containsExactly(home);
+        String deleted = conflict(producer.sendIfAbsent(record("grown", "c")))
+                .currentVersion()
+                .orElseThrow();
+        assertThat(KeyVersion.parse(deleted).isOnlyOutsideHome()).isTrue();
+        cluster.admin()
+                .deleteRecords(Map.of(new TopicPartition("grown", 0), RecordsToDelete.beforeOffset(2)))
+                .all()
+                .get();
+        assertThat(conflict(producer.sendIfVersionIs(deleted, record("grown", "c")))
+                        .currentVersion())
+                .isPresent();
         producer.sendIfAbsent(record("grown", "b")).get();
         configure(ConfigResource.Type.TOPIC, "grown", "crc32");
         conflict(producer.sendIfAbsent(record("grown", "b")));

@@ -81,12 +81,14 @@ final class EarlierAttempt {
     private static Set<KeyPlacement> placements(TopicImage topic) {
         KeyPlacement current = topic.keyPlacement();
         Set<KeyPlacement> all = new LinkedHashSet<>(List.of(current));
+        List<KeyPartitioner> partitioners = current.epoch() > 0
+                ? List.of(KeyPartitioner.values())
+                : List.of(current.partitioner(), KeyPartitioner.NONE);
         if (current.epoch() > 0) {
-            all.add(new KeyPlacement(KeyPartitioner.NONE, current.partitionCount(), current.epoch()));
+            partitioners.forEach(each -> all.add(new KeyPlacement(each, current.partitionCount(), current.epoch())));
         }
         for (int count : CreationStamps.earlierCounts(topic)) {
-            all.add(new KeyPlacement(current.partitioner(), count, 0));
-            all.add(KeyPlacement.unrestricted(count));
+            partitioners.forEach(each -> all.add(new KeyPlacement(each, count, 0)));
         }
         return all;
     }

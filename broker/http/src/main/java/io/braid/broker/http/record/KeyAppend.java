@@ -67,7 +67,9 @@ record KeyAppend(
                     : Optional.empty();
         }
         List<KeyVersion> required = requiredVersions();
-        return required.size() == 1 && conditions.excludedTags().isEmpty()
+        return required.size() == 1
+                        && !required.get(0).isOnlyOutsideHome()
+                        && conditions.excludedTags().isEmpty()
                 ? Optional.of(required.get(0))
                 : Optional.empty();
     }
@@ -109,7 +111,9 @@ record KeyAppend(
         boolean onlyExistence = conditions.hasIfMatch()
                 && conditions.requiredTags().isEmpty()
                 && conditions.excludedTags().isEmpty();
-        return checksExistence && onlyExistence && read.offset() != KeyVersion.NO_RECORD ? read.withAnyRecord() : read;
+        return checksExistence && onlyExistence && read.offset() != KeyVersion.NO_RECORD
+                ? read.withAnyRecord()
+                : read.inHome();
     }
 
     /** Returns the key's current version if it satisfies the preconditions. A key without a record has one too. */

@@ -177,6 +177,7 @@ final class KeyReading {
                         page.erased(),
                         page.lacksNewest(count),
                         page.unordered() && count > 0,
+                        false,
                         page.version(),
                         -1,
                         -1),

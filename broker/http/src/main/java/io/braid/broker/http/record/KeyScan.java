@@ -3,6 +3,7 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.record.KeySource.Found;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPage;
+import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import java.util.EnumSet;
@@ -43,6 +44,9 @@ final class KeyScan {
     private boolean exhausted;
     private boolean pending;
     private boolean overtaken;
+    /** Whether a partition that can have the key has deleted its oldest records. */
+    private boolean lacksOldest;
+
     private long scannedBytes;
     private long scannedRecords;
 
@@ -71,6 +75,7 @@ final class KeyScan {
         } else if (start.kind() == RecordQuery.StartKind.LAST) {
             RecordQuery.Start earliest = RecordQuery.Start.at(RecordQuery.StartKind.EARLIEST, 0);
             return RecordReading.range(partitions, earliest, query.partitions()).thenCompose(range -> {
+                scan.lacksOldest = scan.startsAboveZero(range);
                 scan.next.putAll(range.ends());
                 scan.ends.putAll(range.ends());
                 return scan.rewind(start.number());
@@ -83,12 +88,20 @@ final class KeyScan {
                 scan.next.putAll(range.from());
                 scan.ends.putAll(range.ends());
                 scan.fromStart = range.fromStart();
+                scan.lacksOldest = scan.startsAboveZero(range);
                 scan.overtaken =
                         !ScanWarning.ofClamping(start.positions(), range.from()).isEmpty();
                 return scan;
             });
         }
         return CompletableFuture.completedFuture(scan);
+    }
+
+    private boolean startsAboveZero(RecordReading.Range range) {
+        KeyPlacement placement = topic.keyPlacement();
+        return placement.isHomeComplete()
+                ? range.from().getOrDefault(placement.home(key), 0L) > 0
+                : range.from().values().stream().anyMatch(offset -> offset > 0);
     }
 
     /** Moves the position back by a number of the key's records. */
@@ -134,7 +147,9 @@ final class KeyScan {
                 List.of(key),
                 query.selection().size() == 1 ? query.selection().first() : KeyQuery.ALL_PARTITIONS,
                 false,
-                fromMs == KeyQuery.NO_TIME ? Optional.of(new KeyPosition(topic.id(), position)) : Optional.empty(),
+                fromMs == KeyQuery.NO_TIME && !position.isEmpty()
+                        ? Optional.of(new KeyPosition(topic.id(), position))
+                        : Optional.empty(),
                 fromMs,
                 query.filter().isOnlyKey() ? query.limit() : MAX_FILTERED_RECORDS,
                 maxBytes);
@@ -148,6 +163,7 @@ final class KeyScan {
                 && (query.scans()
                         || !ends.isEmpty()
                         || !query.start().positions().isEmpty());
+        lacksOldest |= query.scans() && next.isEmpty() && page.partial();
         if (fromMs != KeyQuery.NO_TIME) {
             fromMs = KeyQuery.NO_TIME;
             next.putAll(found.positionAfter(0, false));
@@ -157,6 +173,7 @@ final class KeyScan {
             next.put(partition, from);
             ends.put(partition, page.lastStableOffset());
             fromStart = from == page.logStartOffset();
+            lacksOldest = from > 0;
         }
         pending = page.pending();
         exhausted = false;
@@ -230,6 +247,12 @@ final class KeyScan {
 
     RecordPage.Coverage coverage() {
         Set<ScanWarning> warnings = warnings();
+        boolean hasPosition = !query.start().positions().isEmpty()
+                || (query.start().kind() == RecordQuery.StartKind.OFFSET
+                        && query.start().number() > 0);
+        if (fromStart && lacksOldest && !hasPosition) {
+            warnings.add(ScanWarning.HISTORY_PARTIAL);
+        }
         return new RecordPage.Coverage(
                 scannedBytes,
                 scannedRecords,

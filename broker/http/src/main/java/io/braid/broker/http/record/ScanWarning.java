@@ -14,6 +14,7 @@ enum ScanWarning {
     RECORDS_REPEATED(
             "Earlier records may appear, because a partition has moved, the cluster has failed over, or the last record read was deleted."),
     RECORDS_DELETED("Records after the cursor were deleted before they were read."),
+    HISTORY_PARTIAL("Older records were deleted, and some may have had the key."),
     LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist."),
     TOPIC_MISSING("The topic does not exist. Its records follow when it is created."),
     TOPIC_RECREATED(
@@ -25,9 +26,11 @@ enum ScanWarning {
         this.message = message;
     }
 
-    /** Returns the warnings for a cursor whose offsets were moved into the available ranges. */
+    /** Returns the warnings for a cursor whose offsets were moved into the available ranges. A cursor omits offset 0. */
     static Set<ScanWarning> ofClamping(Map<Integer, Long> requested, Map<Integer, Long> actual) {
-        return requested.entrySet().stream().anyMatch(at -> at.getValue() < actual.getOrDefault(at.getKey(), 0L))
+        return !requested.isEmpty()
+                        && actual.entrySet().stream()
+                                .anyMatch(at -> requested.getOrDefault(at.getKey(), 0L) < at.getValue())
                 ? Set.of(RECORDS_DELETED)
                 : Set.of();
     }

@@ -202,10 +202,13 @@ class HttpKeysTest {
         assertThat(rare.get("scannedRecords").asInt()).as("the index is used").isZero();
     }
 
-    /** Omits the measures of the work and the topic id. A wide scan orders records only within their partition. */
+    /** Omits the measures of the work, the topic id and the index's own warning. A wide scan orders records only within their partition. */
     private static JsonNode comparable(Reply reply, boolean wide) {
         ObjectNode page = (ObjectNode) ok(reply);
         page.remove(List.of("scannedBytes", "scannedRecords"));
+        if (page.path("warnings").findValuesAsText("code").equals(List.of("HISTORY_PARTIAL"))) {
+            page.remove("warnings");
+        }
         page.put("cursor", wide ? "" : page.get("cursor").asText().split("@", -1)[0]);
         if (wide) {
             List<JsonNode> records = new ArrayList<>();
@@ -730,7 +733,7 @@ class HttpKeysTest {
         JsonNode page = ok(http.get(history + behind));
 
         assertThat(page.path("overtaken").asBoolean()).isTrue();
-        assertThat(ok(http.get(filtered + "earliest")).has("warnings")).isFalse();
+        assertThat(ok(http.get(filtered + "earliest")).findValuesAsText("code")).containsExactly("HISTORY_PARTIAL");
         assertThat(ok(http.get(stale)).findValuesAsText("code")).containsExactly("RECORDS_DELETED");
         var follow = http.request(stale, "accept", "text/event-stream").build();
         try (var lines =
@@ -770,6 +773,97 @@ class HttpKeysTest {
         assertThat(ok(http.get(topic + "/records?key=a&from=earliest&partition=0,1"))
                         .has("warnings"))
                 .isFalse();
+    }
+
+    @Test
+    void pageCursorIsOvertakenInAPartitionThatItHasNotRead() throws Exception {
+        String records = create("unread", 3, INDEX) + "/records";
+        ok(http.post(records, "{'key': 'a', 'value': 'read', 'partition': 0}"));
+        String cursor = ok(http.get(records)).get("cursor").asText();
+        ok(http.post(records, "{'key': 'a', 'value': 'lost', 'partition': 2}"));
+        ok(http.send("DELETE", records + "?before=1&partition=2", ""));
+
+        for (String read : List.of(records + "?from=", records + "?key=a&from=")) {
+            JsonNode page = ok(http.get(read + cursor));
+            assertThat(page.findValuesAsText("code")).as(read).containsExactly("RECORDS_DELETED");
+            assertThat(ok(http.get(read + page.get("cursor").asText())).has("warnings"))
+                    .isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 300})
+    void keyFilterFromTheStartWarnsOfDeletedRecords(int partitions) throws Exception {
+        String topic = create("filter-partial-" + partitions, partitions, PLACED);
+        String read = topic + "/records?key=a&from=";
+        int home = ok(http.post(topic + "/keys/a", "{'records': [{'value': 1}, {'value': 2}]}"))
+                .at("/records/0/partition")
+                .asInt();
+        assertThat(ok(http.get(read + "earliest")).has("warnings")).isFalse();
+        ok(http.send("DELETE", topic + "/records?before=1&partition=" + home, ""));
+
+        JsonNode page = ok(http.get(read + "earliest"));
+
+        assertThat(page.findValuesAsText("code")).containsExactly("HISTORY_PARTIAL");
+        assertThat(ok(http.get(read + page.get("cursor").asText())).has("warnings"))
+                .isFalse();
+    }
+
+    /** Returns a topic in which key c has one record, which predates the key's home. */
+    private String createWithRecordOutsideHome(String name) throws Exception {
+        String topic = create(name, 1, BARE);
+        ok(http.post(topic + "/keys/c", "{'value': 'placed'}"));
+        alter(topic, "{'partitions': 4}");
+        alter(topic, "{'settings': {" + PLACED + "}}");
+        awaitIndex(topic);
+        return topic;
+    }
+
+    @Test
+    void newestRecordIsPartialIfAnotherPartitionMayHaveLostANewerOne() throws Exception {
+        String topic = createWithRecordOutsideHome("stale");
+        assertThat(flags(ok(http.get(topic + "/keys/c?from=last:1")))).containsExactly("version");
+        ok(http.post(topic + "/keys/c", "{'value': 'paid'}"));
+        ok(http.send("DELETE", topic + "/records?before=1&partition=2", ""));
+
+        for (JsonNode page : List.of(
+                ok(http.get(topic + "/keys/c?from=last:1")),
+                ok(http.post(topic + "/latest", "{'keys': ['c']}")).at("/keys/0"))) {
+            assertThat(page.findValuesAsText("value")).containsExactly("placed");
+            assertThat(flags(page)).containsExactly("partial", "version");
+        }
+    }
+
+    @Test
+    void erasureVoidsTheVersionOfAKeyOutsideItsHome() throws Exception {
+        String key = createWithRecordOutsideHome("voided") + "/keys/c";
+        String version = http.get(key).header("etag");
+        assertThat(after(key, ok(http.get(key))).get("version")).hasToString(version);
+        assertThat(http.post("/v1/erasures", "{'topic': 'voided', 'keys': ['c']}")
+                        .status())
+                .isBetween(200, 202);
+        Waits.await("the key is erased").until(() -> values(key).isEmpty());
+
+        assertThat(http.post(key, "{'value': 'shipped'}", "if-match", version).status())
+                .isEqualTo(412);
+        ok(http.post(key, "{'value': 'new'}", "if-match", http.get(key).header("etag")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'murmur2'", "null"})
+    void retryIsStoredOnceAfterThePartitionerHasChanged(String next) throws Exception {
+        String topic = create("repartitioned-" + next.length(), 4, BARE + ", 'key.partitioner': 'crc32'");
+        List<String> keys = List.of("a", "c", "d", "e");
+        for (String key : keys) {
+            ok(postAs(key, 0, topic + "/keys/" + key, "{'value': 1}"));
+        }
+        alter(topic, "{'settings': {'key.partitioner': " + next + "}}");
+
+        for (String key : keys) {
+            assertThat(ok(postAs(key, 0, topic + "/keys/" + key, "{'value': 1}"))
+                            .findValues("duplicate"))
+                    .hasSize(1);
+        }
     }
 
     private static List<String> flags(JsonNode page) {
