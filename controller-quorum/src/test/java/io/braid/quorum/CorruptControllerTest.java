@@ -1,5 +1,7 @@
 package io.braid.quorum;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -107,7 +109,7 @@ class CorruptControllerTest {
         quorum.createTopics(1_000_000, 1);
         long version = quorum.leader().node().image().version();
         TestQuorum.await("the controller lags", () -> node.image().version() >= version);
-        TestQuorum.await("no backup of the voters", () -> Files.exists(metadata.resolve(RaftStateBackup.FILE)));
+        TestQuorum.await("no backup of the current voters", () -> hasCurrentBackup(metadata));
         quorum.kill(id);
         assertThat(LogCheck.findCorruption(metadata)).isEmpty();
         Path segment = file(RaftDirectory.current(metadata), "log_inprogress_");
@@ -152,6 +154,20 @@ class CorruptControllerTest {
         assertThat(LogCheck.findCorruption(metadata)).isEmpty();
         DurableFiles.truncate(segment, Files.size(segment) - 1);
         assertThat(LogCheck.findCorruption(metadata)).contains(segment + " is truncated");
+    }
+
+    /** Each new leader lists the voters again, and the backup follows a moment later. */
+    private static boolean hasCurrentBackup(Path metadata) {
+        try {
+            long index = LogEntryProto.parseFrom(
+                            Files.readAllBytes(RaftDirectory.current(metadata).resolve("raft-meta.conf")))
+                    .getIndex();
+            return RaftStateBackup.read(metadata)
+                    .filter(backup -> backup.voters().getIndex() == index)
+                    .isPresent();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static boolean hasTopicFile(Path snapshots) throws IOException {
