@@ -80,6 +80,9 @@ public final class NodeProcess implements AutoCloseable {
                 "-Xlog:all=error:stderr",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1"));
+        if (Runtime.version().feature() < 22) { // as in bin/braid
+            command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:GCLockerRetryAllocationCount=1000"));
+        }
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(a -> a.startsWith("--add-") || a.startsWith("-Dchronicle") || a.startsWith("-Dio.netty"))
                 .forEach(command::add);
