@@ -53,4 +53,16 @@ class StoredQueueTest {
         queue.advance(30_000);
         assertThat(worker.drain()).containsExactly(6L, 7L);
     }
+
+    @Test
+    void deadLetterPageOfLevel17MarksUncopiedRecords() {
+        long[] stored = {5, 2, 0x1_0000_0064L, 8, 9};
+        DeadLetterHistory.Page page = new DeadLetterHistory.Page(1, stored);
+        RecordRange range = page.ranges().findFirst().orElseThrow();
+
+        assertThat(page.isUncopied()).isTrue();
+        assertThat(range.recordBytes).isEqualTo(100);
+        assertThat(DeadLetterHistory.Page.fieldsOf(range, true)).isEqualTo(stored);
+        assertThat(DeadLetterHistory.Page.fieldsOf(range, false)).containsExactly(5, 2, 100, 8, 9);
+    }
 }
