@@ -19,6 +19,7 @@ final class AppendedOrder {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private static final int MIN_CHUNK_BYTES = 16 << 10;
+    private static final ByteBuffer NO_CHUNK = ByteBuffer.allocate(0);
 
     private final RunWalk walk = new RunWalk();
     private final CRC32C crc = new CRC32C();
@@ -55,7 +56,10 @@ final class AppendedOrder {
         try {
             return readOn(view, extent, fromLsn, pass);
         } finally {
+            // An idle reader must not keep its last chunk, which can hold a large batch.
             buffer = null;
+            walk.start(NO_CHUNK);
+            ahead.start(NO_CHUNK);
         }
     }
 
