@@ -310,6 +310,10 @@ public final class Subscription implements AutoCloseable {
                     enqueue(index, filter(page));
                 }
                 moveTo(index, page.nextPosition());
+                if (page.next() > page.end()) {
+                    // The reader has passed an open transaction. A tail at its position would lock the others out.
+                    tails[index].start(page.positionAt(page.end()));
+                }
                 behind.set(index, !tails[index].tryJoin(page.nextPosition(), page.atEnd()));
             }
         }

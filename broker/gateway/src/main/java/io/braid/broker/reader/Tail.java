@@ -69,12 +69,19 @@ final class Tail {
         reportIfIdle();
     }
 
+    /** Follows the partition from the log's end, unless the tail already follows it. */
+    void start(Position end) {
+        if (offset == NOT_FOLLOWED) {
+            offset = end.offset();
+            epoch = end.epoch();
+            fanout.fetch().follow(this, end);
+        }
+    }
+
     /** Makes a reader live, unless the tail has passed its position. Only a reader at the log's end starts a tail. */
     boolean tryJoin(Position position, boolean atEnd) {
-        if (offset == NOT_FOLLOWED && atEnd) {
-            offset = position.offset();
-            epoch = position.epoch();
-            fanout.fetch().follow(this, position);
+        if (atEnd) {
+            start(position);
         }
         // A reader that is ahead or has another epoch must have seen the end, because the log may lack its position.
         boolean same = position.offset() == offset && (!position.hasEpoch() || position.epoch() == epoch);

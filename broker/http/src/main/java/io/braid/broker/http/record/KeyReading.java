@@ -91,18 +91,16 @@ final class KeyReading {
         return count;
     }
 
-    private static KeyPosition position(String from, byte[] key) {
-        try {
-            return KeyPosition.parse(from, key);
-        } catch (IllegalArgumentException e) {
-            throw invalidStart(from);
-        }
+    private KeyPosition position(String from, byte[] key) {
+        return HistoryCursors.parse(from, Optional.of(key))
+                .or(() -> HistoryCursors.ofId(from, topic, key))
+                .orElseThrow(() -> invalidStart(from));
     }
 
     private static HttpError invalidStart(String from) {
         return HttpError.invalid("invalid from=" + from + "; use earliest, latest, time:2026-12-31T23:59:59Z,"
                 + " time:MILLISECONDS, time:15m, last:1 to last:" + HttpLimits.MAX_PAGE_ELEMENTS
-                + ", or the cursor of an earlier response for the same key");
+                + ", an event id, or the cursor of an earlier response for the same key");
     }
 
     private CompletableFuture<Response> read(KeyQuery query, Function<List<Found>, Response> respond) {

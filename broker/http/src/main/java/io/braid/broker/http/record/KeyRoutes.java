@@ -59,7 +59,7 @@ record KeyRoutes(
                     HttpResponseStatus.NOT_ACCEPTABLE,
                     "NOT_ACCEPTABLE",
                     "a history is not available as text/event-stream; follow the key at /v1/topics/"
-                            + call.path("topic") + "/records?key=KEY");
+                            + call.path("topic") + "/records?key=KEY&exactKey=true&from=CURSOR");
         }
         return cluster.withTopic(call, topic -> {
             KeyReading reading = reading(call, topic);

@@ -27,6 +27,7 @@ final class KeyScan {
     private static final int MAX_FILTERED_RECORDS = 10_000;
 
     private final KeySource source;
+    private final RecordSource partitions;
     private final TopicImage topic;
     private final RecordQuery query;
     private final RecordDecoder decoder;
@@ -51,9 +52,10 @@ final class KeyScan {
     private long scannedBytes;
     private long scannedRecords;
 
-    private KeyScan(KeySource source, TopicImage topic, RecordQuery query, RecordDecoder decoder) {
+    private KeyScan(KeySource source, RecordSource partitions, RecordQuery query, RecordDecoder decoder) {
         this.source = source;
-        this.topic = topic;
+        this.partitions = partitions;
+        this.topic = partitions.topic();
         this.query = query;
         this.decoder = decoder;
         this.key = query.filter().exactKey().orElseThrow();
@@ -66,7 +68,7 @@ final class KeyScan {
      */
     static CompletableFuture<KeyScan> open(
             KeySource source, RecordSource partitions, RecordQuery query, RecordDecoder decoder, boolean reportsStart) {
-        KeyScan scan = new KeyScan(source, partitions.topic(), query, decoder);
+        KeyScan scan = new KeyScan(source, partitions, query, decoder);
         RecordQuery.Start start = query.start();
         boolean byTime = start.kind() == RecordQuery.StartKind.TIME;
         if (query.scans()) {
@@ -90,8 +92,7 @@ final class KeyScan {
                 scan.ends.putAll(range.ends());
                 scan.fromStart = range.fromStart();
                 scan.lacksOldest = scan.startsAboveZero(range);
-                scan.overtaken =
-                        !ScanWarning.ofClamping(start.positions(), range.from()).isEmpty();
+                scan.overtaken = !start.warningsAt(scan.ofKey(range.from())).isEmpty();
                 return scan;
             });
         }
@@ -99,10 +100,13 @@ final class KeyScan {
     }
 
     private boolean startsAboveZero(RecordReading.Range range) {
+        return ofKey(range.from()).values().stream().anyMatch(offset -> offset > 0);
+    }
+
+    /** Omits the partitions that cannot have the key. */
+    private Map<Integer, Long> ofKey(Map<Integer, Long> offsets) {
         KeyPlacement placement = topic.keyPlacement();
-        return placement.isHomeComplete()
-                ? range.from().getOrDefault(placement.home(key), 0L) > 0
-                : range.from().values().stream().anyMatch(offset -> offset > 0);
+        return placement.isHomeComplete() ? HistoryCursors.withWatched(offsets, placement, key) : offsets;
     }
 
     /** Moves the position back by a number of the key's records. */
@@ -154,10 +158,21 @@ final class KeyScan {
                 fromMs,
                 query.filter().isOnlyKey() ? query.limit() : MAX_FILTERED_RECORDS,
                 maxBytes);
-        return source.load(read, decoder).thenAcceptAsync(found -> consume(found.get(0), sink), decoder::runFilter);
+        return source.load(read, decoder)
+                .thenCompose(found -> endsOfOnlyPartition(found.get(0).page())
+                        .thenAcceptAsync(first -> consume(found.get(0), first, sink), decoder::runFilter));
     }
 
-    private void consume(Found found, Predicate<StoredRecord> sink) {
+    /** Returns the end of a single partition after the first step, and otherwise no offsets. */
+    private CompletableFuture<Map<Integer, Long>> endsOfOnlyPartition(KeyPage page) {
+        return ends.isEmpty() && !query.scans()
+                ? partitions.extendTo(
+                        query.start().positions(),
+                        new TreeMap<>(Map.of(query.selection().first(), page.lastStableOffset())))
+                : CompletableFuture.completedFuture(Map.of());
+    }
+
+    private void consume(Found found, Map<Integer, Long> firstEnds, Predicate<StoredRecord> sink) {
         KeyPage page = found.page();
         // The first step in a single partition may start at offset 0 without a cursor.
         overtaken |= page.overtaken()
@@ -173,11 +188,11 @@ final class KeyScan {
         if (fromMs != KeyQuery.NO_TIME) {
             fromMs = KeyQuery.NO_TIME;
             next.putAll(found.positionAfter(0, false));
-        } else if (ends.isEmpty() && !query.scans()) {
+        } else if (!firstEnds.isEmpty()) {
             int partition = query.selection().first();
-            long from = Math.min(Math.max(next.get(partition), page.logStartOffset()), page.lastStableOffset());
+            long from = Math.min(Math.max(next.get(partition), page.logStartOffset()), firstEnds.get(partition));
             next.put(partition, from);
-            ends.put(partition, page.lastStableOffset());
+            ends.putAll(firstEnds);
             fromStart = from == page.logStartOffset();
             lacksOldest = from > 0;
         }

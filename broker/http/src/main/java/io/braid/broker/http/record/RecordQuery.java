@@ -7,6 +7,8 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.scan.RangeSet;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +70,7 @@ record RecordQuery(
     private static final int MAX_VALUE_BYTES = 1 << 20;
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
-    private static final String KEY_CURSOR = "key.";
+    static final String KEY_CURSOR = "key.";
 
     /** The kind of start position. */
     enum StartKind {
@@ -89,31 +91,54 @@ record RecordQuery(
         KEY_CURSOR
     }
 
+    /** The issuer of a start position. */
+    enum Origin {
+        TOPIC,
+        /** A read of a key's history, whose cursor omits the partitions that cannot have the key. */
+        HISTORY,
+        /** The source of a link. */
+        SOURCE,
+        /** A deleted topic of the same name, so the read starts at the beginning. */
+        DELETED_TOPIC
+    }
+
     /**
      * The start position of a read.
      *
      * @param number an offset, a timestamp or a record count, depending on the kind
      * @param positions the offsets for {@link StartKind#POSITIONS} and {@link StartKind#KEY_CURSOR}
      * @param cursor the position for {@link StartKind#CURSOR}
-     * @param fromSource whether the client got its position from the source of a link
      */
-    record Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor, boolean fromSource) {
+    record Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor, Origin origin) {
         Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor) {
-            this(kind, number, positions, cursor, false);
+            this(kind, number, positions, cursor, Origin.TOPIC);
         }
 
         static Start at(StartKind place, long number) {
             return new Start(place, number, Map.of(), ScanCursor.START);
         }
 
+        boolean fromSource() {
+            return origin == Origin.SOURCE;
+        }
+
+        /** Returns the warnings for a read that starts at other offsets. A cursor omits offset 0. */
+        Set<ScanWarning> warningsAt(Map<Integer, Long> actual) {
+            long omitted = origin == Origin.HISTORY || positions.isEmpty() ? Long.MAX_VALUE : 0;
+            return actual.entrySet().stream()
+                            .anyMatch(at -> positions.getOrDefault(at.getKey(), omitted) < at.getValue())
+                    ? Set.of(ScanWarning.RECORDS_DELETED)
+                    : Set.of();
+        }
+
         /** Returns whether the client has sent a cursor of this cluster, so that it is not new even at offset 0. */
         boolean resumes() {
-            return kind == StartKind.POSITIONS && !fromSource;
+            return kind == StartKind.POSITIONS && !fromSource();
         }
 
         /** Returns whether a scan starts over instead of at this position. */
         boolean repeatsInScan() {
-            return fromSource || positions.values().stream().anyMatch(offset -> offset > 0);
+            return fromSource() || positions.values().stream().anyMatch(offset -> offset > 0);
         }
 
         private Start rewoundTo(Map<Integer, Long> offsets) {
@@ -122,12 +147,13 @@ record RecordQuery(
             }
             Map<Integer, Long> rewound = new TreeMap<>(positions);
             rewound.replaceAll(offsets::getOrDefault);
-            return new Start(kind, number, rewound, cursor);
+            return new Start(kind, number, rewound, cursor, origin);
         }
 
         /** A scan starts over, because its positions in the source's shards have no meaning here. */
         private Start ofSource() {
-            return new Start(kind, number, positions, new ScanCursor(List.of(), Map.of(), cursor.fromMs()), true);
+            return new Start(
+                    kind, number, positions, new ScanCursor(List.of(), Map.of(), cursor.fromMs()), Origin.SOURCE);
         }
     }
 
@@ -139,25 +165,55 @@ record RecordQuery(
      */
     static RecordQuery of(Call call, Cluster cluster, TopicImage topic, Optional<String> last, boolean wholeValues) {
         TopicTag tag = TopicTag.of(topic, cluster.image());
-        RecordQuery parsed = parse(call, selection(call.query(), topic), tag, last, wholeValues);
-        Map<Integer, Long> epochs =
-                tag.epochsIn(last.orElseGet(() -> call.query().text("from", "")));
-        return parsed.with(parsed.selection, parsed.start, new CursorEpochs(call.client(), cluster, topic, epochs));
+        return parse(
+                call,
+                selection(call.query(), topic),
+                tag,
+                topic.keyPlacement(),
+                last,
+                wholeValues,
+                epochs -> new CursorEpochs(call.client(), cluster, topic, epochs));
     }
 
     /** Rejects the parameters that are invalid for any topic, except for the partitions. */
     static void checkWithoutTopic(Call call, Optional<String> last) {
         var unusedDisplay = RecordDisplay.of(call.query());
-        var unusedQuery = parse(call, RangeSet.range(0, 1), new TopicTag("", Optional.empty(), false), last, true);
+        var unusedQuery = parse(
+                call,
+                RangeSet.range(0, 1),
+                new TopicTag("", Optional.empty(), false),
+                KeyPlacement.unrestricted(1),
+                last,
+                true,
+                epochs -> null);
     }
 
     private static RecordQuery parse(
-            Call call, RangeSet partitions, TopicTag tag, Optional<String> last, boolean wholeValues) {
+            Call call,
+            RangeSet partitions,
+            TopicTag tag,
+            KeyPlacement placement,
+            Optional<String> last,
+            boolean wholeValues,
+            Function<Map<Integer, Long>, CursorEpochs> checker) {
         Query query = call.query();
-        String from = last.orElseGet(() -> query.text("from", "earliest"));
+        RecordFilter filter = RecordFilter.of(query);
+        String given = last.orElseGet(() -> query.text("from", "earliest"));
+        Optional<KeyPosition> history = HistoryCursors.parse(given, filter.exactKey());
+        String from = history.map(HistoryCursors::suffix).orElse(given);
         Start start;
         if (tag.isStale(from)) {
-            start = Start.at(StartKind.EARLIEST, 0);
+            start = new Start(StartKind.EARLIEST, 0, Map.of(), ScanCursor.START, Origin.DELETED_TOPIC);
+        } else if (history.isPresent()) {
+            start = new Start(
+                    partitions.size() > MAX_PARTITIONS ? StartKind.KEY_CURSOR : StartKind.POSITIONS,
+                    0,
+                    HistoryCursors.withWatched(
+                            history.get().offsets(),
+                            placement,
+                            filter.exactKey().orElseThrow()),
+                    ScanCursor.START,
+                    Origin.HISTORY);
         } else if (ScanCursor.isCursor(from)) {
             start = new Start(StartKind.CURSOR, 0, Map.of(), ScanCursor.parse(TopicTag.strip(from)));
         } else if (from.startsWith(KEY_CURSOR)) {
@@ -172,8 +228,8 @@ record RecordQuery(
                 partitions,
                 tag.isFromSource(from) ? start.ofSource() : start,
                 tag,
-                null, // the epochs need a topic
-                RecordFilter.of(query),
+                checker.apply(tag.epochsIn(from)),
+                filter,
                 query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
                 query.number("maxBytes", DEFAULT_SCAN_BYTES, 1, MAX_SCAN_BYTES),
@@ -183,7 +239,10 @@ record RecordQuery(
     }
 
     RecordQuery inPartition(int partition) {
-        return with(RangeSet.range(partition, partition + 1), start, epochs);
+        Start narrow = start.origin() == Origin.HISTORY
+                ? new Start(StartKind.POSITIONS, 0, start.positions(), ScanCursor.START, Origin.HISTORY)
+                : start;
+        return with(RangeSet.range(partition, partition + 1), narrow, epochs);
     }
 
     private RecordQuery with(RangeSet partitions, Start from, CursorEpochs checked) {

@@ -202,7 +202,7 @@ final class RecordReading {
     private CompletableFuture<Response> resolveAndRead() {
         return inTurn(() -> range(source, query.start(), query.partitions()).thenCompose(range -> {
             fromStart = range.fromStart();
-            warnings = ScanWarning.ofClamping(query.start().positions(), range.from());
+            warnings = query.start().warningsAt(range.from());
             merge = new RecordMerge(range.from(), range.ends());
             return step();
         }));
@@ -224,6 +224,7 @@ final class RecordReading {
             RecordSource source, RecordQuery.Start start, Collection<Integer> partitions) {
         return source.offsets(partitions, RecordSource.EARLIEST)
                 .thenCompose(starts -> source.offsets(partitions, RecordSource.LATEST)
+                        .thenCompose(stable -> source.extendTo(start.positions(), stable))
                         .thenCompose(ends -> positions(source, start, starts, ends)
                                 .thenApply(from -> new Range(from, ends, from.equals(starts)))));
     }

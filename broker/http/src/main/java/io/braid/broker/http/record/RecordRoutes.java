@@ -103,12 +103,11 @@ public final class RecordRoutes {
 
     private CompletableFuture<Response> readPage(Call call, TopicImage topic, boolean wholeValues) {
 
-        TopicTag tag = TopicTag.of(topic, cluster.image());
-        if (tag.isStale(call.query().text("from", ""))) {
-            throw new HttpError(HttpResponseStatus.GONE, "TOPIC_RECREATED", recreated(topic.name()));
+        RecordQuery given = RecordQuery.of(call, cluster, topic, Optional.empty(), wholeValues);
+        if (given.start().origin() == RecordQuery.Origin.DELETED_TOPIC) {
+            throw TopicTag.recreated(topic.name());
         }
-        return RecordQuery.of(call, cluster, topic, Optional.empty(), wholeValues)
-                .checked(query -> readPage(call, topic, query));
+        return given.checked(query -> readPage(call, topic, query));
     }
 
     private CompletableFuture<Response> readPage(Call call, TopicImage topic, RecordQuery query) {
@@ -134,11 +133,6 @@ public final class RecordRoutes {
 
     private ScanSource scanSource(Call call, TopicImage topic, RecordQuery query) {
         return new ScanSource(call.client(), cluster, topic, query.selection());
-    }
-
-    private static String recreated(String topic) {
-        return "the position belongs to a deleted topic, not to the current topic " + topic
-                + "; read it from the beginning";
     }
 
     private CompletableFuture<Response> readOne(Call call) {

@@ -57,6 +57,30 @@ public record RecordSource(Client client, TopicImage topic) {
                 response -> OptionalLong.of(response.offset()));
     }
 
+    /**
+     * Raises last stable offsets to those of a reader's positions that the logs have. A key's history passes the open
+     * transactions of other keys, so a lower start would repeat its records.
+     */
+    CompletableFuture<Map<Integer, Long>> extendTo(Map<Integer, Long> positions, Map<Integer, Long> stable) {
+        List<Integer> ahead = stable.keySet().stream()
+                .filter(partition -> positions.getOrDefault(partition, 0L) > stable.get(partition))
+                .toList();
+        if (ahead.isEmpty()) {
+            return CompletableFuture.completedFuture(stable);
+        }
+        return listOffsets(
+                        ahead,
+                        IsolationLevel.READ_UNCOMMITTED,
+                        partition -> partition.setTimestamp(LATEST),
+                        response -> OptionalLong.of(response.offset()))
+                .thenApply(ends -> {
+                    ends.entrySet().stream()
+                            .filter(end -> positions.get(end.getKey()) <= end.getValue())
+                            .forEach(end -> stable.put(end.getKey(), positions.get(end.getKey())));
+                    return stable;
+                });
+    }
+
     /** Returns the offset of the first record at or after a time in each partition, or its end if there is none. */
     CompletableFuture<Map<Integer, Long>> offsetsAt(long timeMs, Map<Integer, Long> ends) {
         return offsets(ends.keySet(), timeMs).thenApply(found -> {
@@ -123,12 +147,20 @@ public record RecordSource(Client client, TopicImage topic) {
             Collection<Integer> partitions,
             Consumer<ListOffsetsPartition> query,
             Function<ListOffsetsPartitionResponse, OptionalLong> result) {
+        return listOffsets(partitions, IsolationLevel.READ_COMMITTED, query, result);
+    }
+
+    private CompletableFuture<Map<Integer, Long>> listOffsets(
+            Collection<Integer> partitions,
+            IsolationLevel isolation,
+            Consumer<ListOffsetsPartition> query,
+            Function<ListOffsetsPartitionResponse, OptionalLong> result) {
         List<TopicPartition> names = partitions.stream()
                 .map(number -> new TopicPartition(topic.name(), number))
                 .toList();
         return repeat(
                         () -> new PartitionOperations(client)
-                                .offsets(names, IsolationLevel.READ_COMMITTED, (name, data) -> query.accept(data)),
+                                .offsets(names, isolation, (name, data) -> query.accept(data)),
                         found -> found.values().stream()
                                 .anyMatch(one -> one.errorCode() == Errors.OFFSET_NOT_AVAILABLE.code()),
                         FIRST_PAUSE_MS)

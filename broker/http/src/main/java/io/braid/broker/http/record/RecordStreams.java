@@ -114,8 +114,7 @@ record RecordStreams(
                 : OptionalInt.empty();
         UnaryOperator<RecordQuery> confined = any -> home.isPresent() ? any.inPartition(home.getAsInt()) : any;
         RecordQuery query = confined.apply(given);
-        String position = last.orElse(call.query().text("from", ""));
-        boolean recreated = forApplications && query.tag().isStale(position);
+        boolean recreated = forApplications && query.start().origin() == RecordQuery.Origin.DELETED_TOPIC;
         Runnable check = () -> {
             authorize(caller, topic);
             TopicImage now = cluster.image()
@@ -178,8 +177,7 @@ record RecordStreams(
                     read.call().holder(), () -> query.checked(from -> ScanFeed.open(shards, from, read.decoder())));
         }
         return query.checked(from -> RecordReading.range(read.source(), from.start(), from.partitions()))
-                .thenApply(range -> live.open(
-                        range.from(), ScanWarning.ofClamping(query.start().positions(), range.from())));
+                .thenApply(range -> live.open(range.from(), query.start().warningsAt(range.from())));
     }
 
     private EventFeed subscribe(KeyFilters read, Map<Integer, Position> start, Set<ScanWarning> warnings) {

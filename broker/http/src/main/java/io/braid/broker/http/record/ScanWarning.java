@@ -2,7 +2,6 @@ package io.braid.broker.http.record;
 
 import io.braid.protocol.json.Fields;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** A reason why a scan has not returned every record exactly once. The names are part of the API. */
@@ -24,15 +23,6 @@ enum ScanWarning {
 
     ScanWarning(String message) {
         this.message = message;
-    }
-
-    /** Returns the warnings for a cursor whose offsets were moved into the available ranges. A cursor omits offset 0. */
-    static Set<ScanWarning> ofClamping(Map<Integer, Long> requested, Map<Integer, Long> actual) {
-        return !requested.isEmpty()
-                        && actual.entrySet().stream()
-                                .anyMatch(at -> requested.getOrDefault(at.getKey(), 0L) < at.getValue())
-                ? Set.of(RECORDS_DELETED)
-                : Set.of();
     }
 
     static List<Fields> fields(Set<ScanWarning> warnings) {

@@ -1,9 +1,11 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.api.HttpError;
 import io.braid.broker.reader.Position;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -81,5 +83,13 @@ record TopicTag(String topicId, Optional<String> sourceId, boolean withEpochs) {
 
     static String quote(String etag) {
         return '"' + etag + '"';
+    }
+
+    static HttpError recreated(String topic) {
+        return new HttpError(
+                HttpResponseStatus.GONE,
+                "TOPIC_RECREATED",
+                "the position belongs to a deleted topic, not to the current topic " + topic
+                        + "; read it from the beginning");
     }
 }

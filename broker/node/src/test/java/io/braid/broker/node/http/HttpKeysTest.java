@@ -57,4 +57,11 @@ class HttpKeysTest {
             super(shared);
         }
     }
+
+    @Nested
+    class Following extends KeyFollowCases {
+        Following() {
+            super(shared);
+        }
+    }
 }

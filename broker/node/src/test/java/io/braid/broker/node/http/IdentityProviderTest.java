@@ -142,6 +142,25 @@ class IdentityProviderTest {
                 .isEqualTo("INSUFFICIENT_SCOPE");
     }
 
+    @Test
+    void tokenForAPrefixFollowsAKeyFromItsHistory() throws Exception {
+        String token = token(rsa, ANN);
+        String writer = "Bearer " + token(rsa, "{}");
+        http.post(ORDERS + "/keys/ann:2", "{'value':'loaded'}", "authorization", writer);
+        String cursor = get("/keys/ann:2", token).json().get("cursor").asText();
+        http.post(ORDERS + "/keys/ann:2", "{'value':'later'}", "authorization", writer);
+
+        try (var follower = new RecordStreamFollower(
+                http, ORDERS + "/records?key=ann:2&exactKey=true&access_token=" + token, cursor)) {
+            Waits.await("the record arrives").until(() -> !follower.records().isEmpty());
+            assertThat(KeyCases.values(follower.records())).containsExactly("later");
+            assertThat(get("/keys/ann:2?from=" + follower.lastId(), token)
+                            .json()
+                            .get("records"))
+                    .isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
     {'aud':'mail'} | Audience

@@ -24,12 +24,19 @@ final class RecordStreamFollower implements AutoCloseable {
     private final String path;
     private final List<JsonNode> records = new CopyOnWriteArrayList<>();
     private final Thread thread = new Thread(this::run, "follower");
-    private volatile String lastId = "";
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private volatile String lastId;
     private volatile InputStream open = InputStream.nullInputStream();
     private volatile boolean hasStarted;
     private volatile boolean closed;
 
     RecordStreamFollower(TestHttpClient http, String path) {
+        this(http, path, "");
+    }
+
+    /** @param lastId the id that the first request sends */
+    RecordStreamFollower(TestHttpClient http, String path, String lastId) {
+        this.lastId = lastId;
         this.http = http;
         this.path = path;
         thread.start();
@@ -37,6 +44,14 @@ final class RecordStreamFollower implements AutoCloseable {
 
     List<JsonNode> records() {
         return records;
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    String lastId() {
+        return lastId;
     }
 
     /** Returns whether the node has reported the start position of the first stream. */
@@ -85,10 +100,12 @@ final class RecordStreamFollower implements AutoCloseable {
             } else if (line.startsWith("data: ")) {
                 data = line.substring(6);
             } else if (line.isEmpty() && !data.isEmpty()) { // ignore incomplete events
+                lastId = id;
                 if (event.equals("record")) {
                     records.add(JSON.readTree(data));
+                } else if (event.equals("warnings")) {
+                    warnings.addAll(JSON.readTree(data).findValuesAsText("code"));
                 }
-                lastId = id;
                 hasStarted = true;
                 data = "";
             }

@@ -1,0 +1,129 @@
+package io.braid.broker.node.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.broker.node.TestHttpClient;
+import io.braid.broker.node.TestNode;
+import io.braid.broker.node.Waits;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The cursor of a history and the id of an event are interchangeable. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class KeyFollowCases extends KeyCases {
+    private final AtomicInteger topics = new AtomicInteger();
+    private final List<TestHttpClient> listeners;
+
+    KeyFollowCases(TestNode node) {
+        super(node);
+        listeners = List.of(http, new TestHttpClient(node.streamAddress()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "4, true", "300, true", "4, false", "40, false", "300, false"})
+    void streamContinuesAHistoryAndAHistoryContinuesAStream(int partitions, boolean placed) throws Exception {
+        String topic = create("follow-" + topics.incrementAndGet(), partitions, placed ? PLACED : INDEX);
+        int home = append(topic, "old").at("/records/0/partition").asInt();
+        int other = (home + 1) % partitions;
+        ok(http.post(topic + "/records", "{'value': 'deleted', 'partition': " + other + "}"));
+        ok(http.send("DELETE", topic + "/records?before=1&partition=" + other, ""));
+        String records = topic + "/records?key=a*&exactKey=true";
+
+        for (TestHttpClient listener : listeners) {
+            append(topic, "loaded");
+            String cursor = cursor(topic);
+            append(topic, "missed");
+            try (var byParameter = new RecordStreamFollower(listener, records + "&from=" + cursor);
+                    var byHeader = new RecordStreamFollower(listener, records, cursor)) {
+                JsonNode page = ok(listener.get(records + "&from=" + cursor));
+                assertThat(values(page.get("records"))).containsExactly("missed");
+                assertThat(page.has("warnings")).isFalse();
+                awaitValues(byParameter, "missed");
+                String id = byParameter.lastId();
+                ok(http.post(topic + "/keys/ab", "{'value': 'other key'}"));
+                append(topic, "live");
+                awaitValues(byParameter, "missed", "live");
+                awaitValues(byHeader, "missed", "live");
+
+                JsonNode whole = ok(listener.get(topic + "/keys/a*"));
+                for (String from : List.of(id, page.get("cursor").asText())) {
+                    JsonNode rest = ok(listener.get(topic + "/keys/a*?from=" + from));
+                    assertThat(values(rest.get("records"))).containsExactly("live");
+                    assertThat(rest.has("partial")).as(rest.toString()).isFalse();
+                    assertThat(rest.get("version")).isEqualTo(whole.get("version"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void cursorBeyondAnOpenTransactionRepeatsNothing() throws Exception {
+        String topic = create("follow-unstable", 1, INDEX);
+        String records = topic + "/records?key=a*&exactKey=true";
+        try (var transaction = openTransaction("follow-unstable", "b", "undecided")) {
+            append(topic, "loaded");
+            String cursor = cursor(topic);
+            JsonNode page = ok(http.get(records + "&from=" + cursor));
+            try (var admin = new RecordStreamFollower(http, records, cursor);
+                    var stream = new RecordStreamFollower(listeners.get(1), records, cursor);
+                    var all = new RecordStreamFollower(http, topic + "/records")) {
+                Waits.await("the streams have started")
+                        .until(() -> admin.hasStarted() && stream.hasStarted() && all.hasStarted());
+                append(topic, "new");
+                transaction.commitTransaction();
+
+                awaitValues(admin, "new");
+                awaitValues(stream, "new");
+                awaitValues(all, "undecided", "loaded", "new");
+                assertThat(values(records + "&from=" + page.get("cursor").asText()))
+                        .containsExactly("new");
+            }
+        }
+    }
+
+    @Test
+    void cursorReportsDeletionsAndIsBoundToItsKeyAndTopic() throws Exception {
+        String topic = create("follow-bound", 4, PLACED);
+        String cursor = cursor(topic);
+        int home = append(topic, "deleted").at("/records/0/partition").asInt();
+        String records = topic + "/records?key=a*&exactKey=true";
+        String id = ok(http.get(records)).get("cursor").asText();
+        ok(http.send("DELETE", topic + "/records?before=1&partition=" + home, ""));
+
+        assertThat(ok(http.get(records + "&from=" + cursor)).findValuesAsText("code"))
+                .containsExactly("RECORDS_DELETED");
+        assertThat(ok(http.get(topic + "/keys/a*?from=0:0")).has("overtaken")).isTrue();
+        assertThat(ok(http.get(topic + "/keys/a*?from=" + id)).has("erased")).isTrue();
+        assertThat(http.get(topic + "/records?key=b&from=" + cursor).text()).contains("for the same key");
+        assertThat(http.get(topic + "/records?key=a*&from=" + cursor).text()).contains("exactKey=true");
+
+        assertThat(http.send("DELETE", topic, "").status()).isEqualTo(204);
+        create("follow-bound", 4, PLACED);
+        append(topic, "first");
+        assertThat(http.get(records + "&from=" + cursor).error()).isEqualTo("TOPIC_RECREATED");
+        assertThat(http.get(topic + "/keys/a*?from=" + id).error()).isEqualTo("TOPIC_RECREATED");
+        try (var follower = new RecordStreamFollower(listeners.get(1), records, cursor)) {
+            Waits.await("the stream starts over").until(() -> values(follower.records()), List.of("first")::equals);
+            assertThat(follower.warnings()).containsExactly("TOPIC_RECREATED");
+        }
+    }
+
+    private JsonNode append(String topic, String value) throws Exception {
+        return ok(http.post(topic + "/keys/a*", "{'value': '" + value + "'}"));
+    }
+
+    private String cursor(String topic) throws Exception {
+        return ok(http.get(topic + "/keys/a*")).get("cursor").asText();
+    }
+
+    private static void awaitValues(RecordStreamFollower follower, String... values) {
+        Waits.await("the records arrive").until(() -> follower.records().size() >= values.length);
+        assertThat(values(follower.records())).containsExactly(values);
+        assertThat(follower.warnings()).isEmpty();
+    }
+}
