@@ -50,6 +50,7 @@ final class CoordinatorRole implements Component {
     private final ProducerIds producerIds;
     private final ConsumerGroupConfig consumerGroups;
     private final QueueStateTopic queueState;
+    private final StrictestDurability strictest;
     private final ShardTransactions held;
     private final GroupService groups;
     private final TransactionService transactions;
@@ -63,7 +64,8 @@ final class CoordinatorRole implements Component {
         producerIds = new ProducerIds(node.id(), node.metadata());
         consumerGroups = ConsumerGroupConfig.of(node.values(), node.id());
         queueState = new QueueStateTopic(node.metadata(), node.internalPools());
-        held = new ShardTransactions(node.shards(), node::durability);
+        strictest = new StrictestDurability(node.topicSettings());
+        held = new ShardTransactions(node.shards(), node::durability, () -> strictest.of(node.metadata().image()));
         groups = createGroups(ofPeers);
         transactions = createTransactions();
         groupHandlers = new GroupHandlers(
@@ -113,7 +115,7 @@ final class CoordinatorRole implements Component {
                 node.metadata(),
                 (topic, partition) -> node.coordinatorLog(topic, partition, node::stateDurability),
                 node::stateDurability,
-                new StrictestDurability(node.topicSettings()),
+strictest,
                 held,
                 groups,
                 node.peers(),

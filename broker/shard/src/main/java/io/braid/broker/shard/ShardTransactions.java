@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -21,10 +22,11 @@ public final class ShardTransactions implements TransactionalShards {
      * Creates the adapter.
      *
      * @param durability returns a topic's current conditions for acks=all; must be cheap
+     * @param strictest returns the conditions that satisfy all topics
      */
-    public ShardTransactions(Shards shards, Function<Uuid, Durability> durability) {
+    public ShardTransactions(Shards shards, Function<Uuid, Durability> durability, Supplier<Durability> strictest) {
         this.open = shards.open();
-        this.durability = durability;
+        this.durability = topic -> topic.equals(TransactionParticipant.ANY_TOPIC) ? strictest.get() : durability.apply(topic);
     }
 
     @Override

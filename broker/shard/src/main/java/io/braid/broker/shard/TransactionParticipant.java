@@ -34,6 +34,9 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Owned by the shard thread; the coordinator responds on other threads.
  */
 final class TransactionParticipant extends ShardComponent implements AppendStage, ProducerJoins.Outcome {
+    /** Stands for the unknown topics of a marker that an earlier leader may have appended. */
+    static final Uuid ANY_TOPIC = Uuid.ZERO_UUID;
+
     private final ProducerJoins joins;
     /** By producer id, the topics with transaction markers that are not yet known to be on enough replicas. */
     private final Map<Long, Set<Uuid>> unsafeEnds = new HashMap<>();
@@ -125,6 +128,7 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
             long nowMs,
             Consumer<Errors> response) {
         int epoch = host.leaderEpoch();
+        boolean joined = joins.membership(end.producerId()).isPresent();
         if (epoch < 0) {
             response.accept(Errors.NOT_LEADER_OR_FOLLOWER);
         } else if (leaderEpoch != epoch) {
@@ -148,6 +152,9 @@ final class TransactionParticipant extends ShardComponent implements AppendStage
                     rows.addInt(row);
                 }
             });
+            if (rows.isEmpty() && !joined) {
+                unsafeEnds.putIfAbsent(end.producerId(), Set.of(ANY_TOPIC));
+            }
             append(rows, end, durability, nowMs, response);
         }
     }

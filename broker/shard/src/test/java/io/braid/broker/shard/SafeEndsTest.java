@@ -20,13 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SafeEndsTest {
     private TwoBrokers brokers;
-    private ShardTransactions transactions;
     private volatile int minInSyncReplicas = 2;
 
     @BeforeEach
     void openOne(@TempDir Path dir) throws Exception {
         brokers = new TwoBrokers(dir);
-        transactions = new ShardTransactions(brokers.leader, topic -> Durability.replicated(minInSyncReplicas));
         brokers.replicateUntil(brokers.append(TestBatches.transactional(0, 0, 0, 3, 2)));
     }
 
@@ -40,7 +38,8 @@ class SafeEndsTest {
         int leaderEpoch =
                 brokers.controller.image().shard(brokers.shard).orElseThrow().leaderEpoch();
         TransactionEnd end = new TransactionEnd(TestBatches.PRODUCER, (short) 0, true, TransactionEnd.ANY_STAMP);
-        transactions.end(brokers.shard, leaderEpoch, end, response::complete);
+        Durability required = Durability.replicated(minInSyncReplicas);
+        new ShardTransactions(brokers.leader, topic -> required, () -> required).end(brokers.shard, leaderEpoch, end, response::complete);
         return response;
     }
 
@@ -71,6 +70,22 @@ class SafeEndsTest {
         CompletableFuture<Errors> alone = end();
         brokers.advanceClockUntilFollowerLags();
         assertThat(of(alone)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+        assertThat(of(end())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+
+        brokers.awaitInSync(2);
+        CompletableFuture<Errors> response = end();
+        brokers.replicateUntil(response);
+        assertThat(of(response)).isEqualTo(Errors.NONE);
+        assertThat(endOffset()).isEqualTo(4);
+    }
+
+    @Test
+    void markerOfAnEarlierLeaderStillNeedsEnoughReplicas() throws Exception {
+        brokers.replicateUntil(end());
+        brokers.elect(brokers.followerId());
+        brokers.swap();
+        brokers.apply();
+        brokers.advanceClockUntilFollowerLags();
         assertThat(of(end())).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
 
         brokers.awaitInSync(2);

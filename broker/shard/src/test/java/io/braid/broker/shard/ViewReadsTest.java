@@ -227,7 +227,7 @@ class ViewReadsTest {
     private void abort() throws Exception {
         CompletableFuture<Errors> ended = new CompletableFuture<>();
         TransactionEnd abort = new TransactionEnd(TestBatches.PRODUCER, (short) 0, false, TransactionEnd.ANY_STAMP);
-        new ShardTransactions(brokers.leader, topic -> Durability.replicated(2))
+        new ShardTransactions(brokers.leader, topic -> Durability.replicated(2), () -> Durability.replicated(2))
                 .end(brokers.shard, snapshot().leaderEpoch(), abort, ended::complete);
         brokers.replicateUntil(ended);
         assertThat(ended).isCompletedWithValue(Errors.NONE);
