@@ -32,8 +32,10 @@ final class ElectionOperator extends Actor {
     private final Supplier<ClusterImage> newest;
     private final IntFunction<SurvivingCopies> copies;
 
-    /** The time since which the comparisons of all logs of a shard have elected nobody. */
-    private final Map<ShardImage, Long> undecidedMs = new HashMap<>();
+    private final Map<ShardImage, Wait> waits = new HashMap<>();
+
+    /** The comparisons of all logs of a shard have elected nobody since a time, always for the same reason. */
+    private record Wait(String reason, long sinceMs) {}
 
     ElectionOperator(Cluster cluster, Supplier<ClusterImage> newest, IntFunction<SurvivingCopies> copies) {
         super(cluster);
@@ -43,9 +45,9 @@ final class ElectionOperator extends Actor {
             ShardImage shard = call.argument(ShardImage.class);
             LogComparison.Outcome outcome = (LogComparison.Outcome) result;
             if (outcome.election().isPresent() || outcome.reason().contains("unavailable")) {
-                undecidedMs.remove(shard);
+                waits.remove(shard);
             } else {
-                undecidedMs.putIfAbsent(shard, world.nowMs());
+                waits.merge(shard, new Wait(outcome.reason(), world.nowMs()), (old, now) -> old.reason.equals(now.reason) ? old : now);
             }
         });
     }
@@ -56,9 +58,10 @@ final class ElectionOperator extends Actor {
             Thread.sleep(POLL_MS);
             for (ShardImage shard : newest.get().shards()) {
                 if (!shard.replicas().stream().map(cluster::machine).allMatch(Machine::isServing)) {
+                    waits.remove(shard);
                     continue;
                 }
-                if (world.nowMs() - undecidedMs.getOrDefault(shard, world.nowMs()) > TIMEOUT_MS) {
+                if (waits.containsKey(shard) && world.nowMs() - waits.get(shard).sinceMs > TIMEOUT_MS) {
                     elect(shard, copies.apply(shard.id()).best(shard), random);
                 } else if (UncleanElections.isExpendable(newest.get(), shard)
                         && copies.apply(shard.id()).isBeyondRepair(shard.leader())) {
