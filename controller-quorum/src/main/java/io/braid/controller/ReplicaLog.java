@@ -10,6 +10,7 @@ import java.util.List;
  * @param hasGap whether entries are missing before the end of the log; without epochs, the entire log is missing
  * @param loss what the replica may have held beyond this log
  * @param removedEndLsn the end of the committed entries that the log has lost, or 0
+ * @param toleratedLsn the end of the gap if the log can serve its other entries and no repair is in sight, or 0
  */
 public record ReplicaLog(
         int brokerId,
@@ -18,7 +19,8 @@ public record ReplicaLog(
         List<Epoch> epochs,
         boolean hasGap,
         Loss loss,
-        long removedEndLsn) {
+        long removedEndLsn,
+        long toleratedLsn) {
     /** The maximum number of epochs that a replica reports. */
     public static final int MAX_EPOCHS = 1024;
 
@@ -27,7 +29,7 @@ public record ReplicaLog(
     }
 
     public ReplicaLog(int brokerId, long brokerEpoch, int shardVersion, List<Epoch> epochs, boolean hasGap) {
-        this(brokerId, brokerEpoch, shardVersion, epochs, hasGap, Loss.NONE, 0);
+        this(brokerId, brokerEpoch, shardVersion, epochs, hasGap, Loss.NONE, 0, 0);
     }
 
     /** The evidence that a replica has acknowledged more than its log holds. */
@@ -51,7 +53,12 @@ public record ReplicaLog(
 
     public ReplicaLog with(Loss evidence, long removedEnd) {
         boolean missing = evidence == Loss.DIRECTORY && epochs.isEmpty();
-        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, epochs, hasGap || missing, evidence, removedEnd);
+        return new ReplicaLog(
+                brokerId, brokerEpoch, shardVersion, epochs, hasGap || missing, evidence, removedEnd, toleratedLsn);
+    }
+
+    public ReplicaLog tolerating(long gapEndLsn) {
+        return new ReplicaLog(brokerId, brokerEpoch, shardVersion, epochs, hasGap, loss, removedEndLsn, gapEndLsn);
     }
 
     /** Returns whether the replica's real log may be in a directory that its broker has started without. */

@@ -65,7 +65,10 @@ final class CoordinatorRole implements Component {
         consumerGroups = ConsumerGroupConfig.of(node.values(), node.id());
         queueState = new QueueStateTopic(node.metadata(), node.internalPools());
         strictest = new StrictestDurability(node.topicSettings());
-        held = new ShardTransactions(node.shards(), node::durability, () -> strictest.of(node.metadata().image()));
+        held = new ShardTransactions(
+                node.shards(),
+                node::durability,
+                () -> strictest.of(node.metadata().image()));
         groups = createGroups(ofPeers);
         transactions = createTransactions();
         groupHandlers = new GroupHandlers(
@@ -115,7 +118,7 @@ final class CoordinatorRole implements Component {
                 node.metadata(),
                 (topic, partition) -> node.coordinatorLog(topic, partition, node::stateDurability),
                 node::stateDurability,
-strictest,
+                strictest,
                 held,
                 groups,
                 node.peers(),

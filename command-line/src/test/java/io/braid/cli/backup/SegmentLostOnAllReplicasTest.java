@@ -47,7 +47,10 @@ class SegmentLostOnAllReplicasTest {
     void historyStaysPartialOnEveryLeaderAndAfterAMove(boolean keepsIndex) throws Exception {
         writeAndLose(keepsIndex);
         WAIT.untilAsserted(() -> assertThat(health()).contains("topic t partition 0 offsets 1..1"));
-        assertThat(history()).doesNotContain("\"version\":\"");
+        WAIT.untilAsserted(() -> assertThat(get("/records/0/0")).contains("first"));
+        assertOtherRecordsAreAvailable();
+        // The key index has a copy of the lost record if it reached it in time.
+        assertThat(history()).containsAnyOf("\"middle\"", "\"partial\":true", "offsets 1..1");
 
         braid(cluster.node(1), "shards elect " + shard().id() + " --unclean --replica 1");
         WAIT.untilAsserted(() -> assertThat(health()).doesNotContain("has not been repaired"));
@@ -66,6 +69,19 @@ class SegmentLostOnAllReplicasTest {
         braid(cluster.node(1), "shards elect " + shard().id() + " --unclean --replica " + follower);
         WAIT.until(() -> shard().leader() == follower);
         assertPartial();
+    }
+
+    private void assertOtherRecordsAreAvailable() throws Exception {
+        cluster.awaitInSync("t", 3);
+        assertThat(get("/records/0/2")).contains("last");
+        assertThat(get("/records?from=1")).contains("offsets 1..1");
+        try (var producer = cluster.node(1).producer()) {
+            assertThat(producer.send(new ProducerRecord<>("t", 0, (byte[]) null, "new".getBytes(ISO_8859_1)))
+                            .get()
+                            .offset())
+                    .isEqualTo(3);
+        }
+        assertThat(health()).contains("topic t partition 0 offsets 1..1");
     }
 
     /** Each start begins a segment. */
@@ -106,7 +122,7 @@ class SegmentLostOnAllReplicasTest {
     private void assertPartial() throws Exception {
         WAIT.untilAsserted(() -> assertThat(history()).contains("\"offset\":0", "\"offset\":2"));
         assertThat(history()).contains("\"partial\":true");
-        assertThat(read(cluster.node(1), "t", 0)).isEqualTo(Map.of(0L, "first", 2L, "last"));
+        assertThat(read(cluster.node(1), "t", 0)).isEqualTo(Map.of(0L, "first", 2L, "last", 3L, "new"));
     }
 
     private ShardImage shard() {
@@ -119,8 +135,12 @@ class SegmentLostOnAllReplicasTest {
     }
 
     private String history() throws Exception {
+        return get("/keys/k");
+    }
+
+    private String get(String path) throws Exception {
         return new TestHttpClient(cluster.node(1).adminAddress())
-                .get("/v1/topics/t/keys/k")
+                .get("/v1/topics/t" + path)
                 .text();
     }
 }

@@ -97,7 +97,8 @@ public final class ShardRecovery implements Component {
                 .thenApply(log -> new ReplicaLogResponse(
                         log,
                         log.map(ReplicaLog::loss).orElse(ReplicaLog.Loss.NONE),
-                        log.map(ReplicaLog::removedEndLsn).orElse(0L)));
+                        log.map(ReplicaLog::removedEndLsn).orElse(0L),
+                        log.map(ReplicaLog::toleratedLsn).orElse(0L)));
     }
 
     /** Returns the number of elections without the log of the last ISR member, which may have had more records. */
@@ -161,7 +162,8 @@ public final class ShardRecovery implements Component {
                 ? describe(request)
                 : peers.send(brokerId, ReplicationApis.REPLICA_LOG, request, TIMEOUT)
                         .thenApply(ReplicaLogResponse.class::cast);
-        return response.thenApply(one -> one.log().map(log -> log.with(one.loss(), one.removedEndLsn())))
+        return response.thenApply(one -> one.log()
+                        .map(log -> log.with(one.loss(), one.removedEndLsn()).tolerating(one.toleratedLsn())))
                 .exceptionally(failure -> Optional.empty());
     }
 

@@ -53,7 +53,8 @@ final class ReplicaFollowing extends ShardComponent {
             return position.failed(Errors.UNKNOWN_SERVER_ERROR);
         }
         // Fetching later entries cannot fill a hole in the middle of the log.
-        boolean copies = hasGap() || (host.wantsCopy() && !replica.electable() && position.follows());
+        boolean copies =
+                (hasGap() && !toleratesGap()) || (host.wantsCopy() && !replica.electable() && position.follows());
         return copies && position.error() == Errors.NONE ? position.failed(Errors.OFFSET_OUT_OF_RANGE) : position;
     }
 
@@ -62,8 +63,14 @@ final class ReplicaFollowing extends ShardComponent {
         return host.offline()
                 ? Optional.empty()
                 : replica.describeLog(hasGap())
-                        .map(described ->
-                                described.with(loss(), log.lacksCommittedEntries() ? log.markedCommitLsn() : 0));
+                        .map(described -> described
+                                .with(loss(), log.lacksCommittedEntries() ? log.markedCommitLsn() : 0)
+                                .tolerating(toleratesGap() ? gapEndLsn() : 0));
+    }
+
+    /** If the tables include a gap's entries, the log reuses no offsets, so it may continue while no replica can repair it. */
+    private boolean toleratesGap() {
+        return log.damage().areTablesComplete() && log.damage().isBeyondRepair() && !log.lacksCommittedEntries();
     }
 
     private ReplicaLog.Loss loss() {

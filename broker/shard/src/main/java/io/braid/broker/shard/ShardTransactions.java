@@ -26,7 +26,8 @@ public final class ShardTransactions implements TransactionalShards {
      */
     public ShardTransactions(Shards shards, Function<Uuid, Durability> durability, Supplier<Durability> strictest) {
         this.open = shards.open();
-        this.durability = topic -> topic.equals(TransactionParticipant.ANY_TOPIC) ? strictest.get() : durability.apply(topic);
+        this.durability =
+                topic -> topic.equals(TransactionParticipant.ANY_TOPIC) ? strictest.get() : durability.apply(topic);
     }
 
     @Override

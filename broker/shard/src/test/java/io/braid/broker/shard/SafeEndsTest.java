@@ -39,7 +39,8 @@ class SafeEndsTest {
                 brokers.controller.image().shard(brokers.shard).orElseThrow().leaderEpoch();
         TransactionEnd end = new TransactionEnd(TestBatches.PRODUCER, (short) 0, true, TransactionEnd.ANY_STAMP);
         Durability required = Durability.replicated(minInSyncReplicas);
-        new ShardTransactions(brokers.leader, topic -> required, () -> required).end(brokers.shard, leaderEpoch, end, response::complete);
+        new ShardTransactions(brokers.leader, topic -> required, () -> required)
+                .end(brokers.shard, leaderEpoch, end, response::complete);
         return response;
     }
 

@@ -47,7 +47,10 @@ final class ElectionOperator extends Actor {
             if (outcome.election().isPresent() || outcome.reason().contains("unavailable")) {
                 waits.remove(shard);
             } else {
-                waits.merge(shard, new Wait(outcome.reason(), world.nowMs()), (old, now) -> old.reason.equals(now.reason) ? old : now);
+                waits.merge(
+                        shard,
+                        new Wait(outcome.reason(), world.nowMs()),
+                        (old, now) -> old.reason.equals(now.reason) ? old : now);
             }
         });
     }

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>Divergent logs need the last leader's epoch, or that leader's log on the newer branch. Otherwise it may have committed
  *       the older branch, and then lost its own epoch in a power failure. The shard then waits for an operator.
- *   <li>A log with a gap cannot lead. If it is the newest, the best log without a gap first copies its last entries.
+ *   <li>If the newest log has a gap, the best log without one copies its last entries, and leads. If no such log reaches past the gap, the
+ *       newest leads after all, provided that it can tolerate the gap.
  *   <li>A missing log directory may be an unmounted disk. The shard waits for it, unless the last ISR member's log is whole.
  *   <li>If the only copy of the newest committed entries is gone, only an operator can let the shard continue.
  *   <li>Every election is a warning. Proving that nothing was lost would require the history of ISRs, flush modes and
@@ -74,6 +75,7 @@ public final class LogComparison {
         // Among equal logs, avoid the last ISR member, whose failure made the ISR empty.
         ReplicaLog best = logs.stream()
                 .max(BY_END.thenComparing(log -> !log.hasGap() && !log.isMissing())
+                        .thenComparing(log -> log.toleratedLsn() > 0)
                         .thenComparing(log -> !shard.adding().contains(log.brokerId()))
                         .thenComparing(log -> log.brokerId() != shard.lastKnownLeader()))
                 .orElseThrow();
@@ -103,7 +105,9 @@ public final class LogComparison {
         // The last leader had all committed entries, so a tail that contradicts the rest of its log was never
         // committed.
         Optional<ReplicaLog> lastLeader = logs.stream()
-                .filter(log -> log.brokerId() == shard.lastKnownLeader() && !log.hasGap() && best.contains(log))
+                .filter(log -> log.brokerId() == shard.lastKnownLeader()
+                        && (!log.hasGap() || log.toleratedLsn() > 0)
+                        && best.contains(log))
                 .findFirst();
         if (!endsInLastEpoch
                 && !logs.stream()
@@ -111,13 +115,12 @@ public final class LogComparison {
                                 || lastLeader.filter(last -> last.replaces(log)).isPresent())) {
             return waiting("the logs diverge, and none has entries from the last leader");
         }
-        if (best.hasGap()) {
+        Optional<ReplicaLog> whole = logs.stream().filter(log -> !log.hasGap()).max(BY_END);
+        boolean tolerated = whole.map(log -> log.end().endLsn()).orElse(0L) < best.toleratedLsn();
+        if (best.hasGap() && !tolerated) {
             return new Outcome(
                     Optional.empty(),
-                    logs.stream()
-                            .filter(log -> !log.hasGap())
-                            .max(BY_END)
-                            .map(whole -> new Transfer(best.brokerId(), whole.brokerId())),
+                    whole.map(log -> new Transfer(best.brokerId(), log.brokerId())),
                     "the newest log, on broker " + best.brokerId()
                             + ", has a gap, and no other log has its last entries");
         }

@@ -33,6 +33,8 @@ class LogComparisonTest {
                 "leader on newer branch   | 3:25 2:20 | 3:30 2:20 | 2:28      | 2",
                 "leader skipped an epoch  | 3:25 1:20 | 2:28 1:20 | 3:30 1:20 | 3",
                 "gap in an equal log      | 5:30      | 5:30 gap  | 5:10      | 1",
+                "the same gap everywhere  | 5:30 gap tolerates20 | 5:30 gap | 5:25 gap tolerates20 | 1",
+                "whole log ends in the gap | 5:30 gap tolerates20 | 5:19 | empty | 1",
                 "gap in a shorter log     | 5:20 gap  | 5:10      | 5:30      | 3"
             })
     void electsTheNewestLog(String name, String first, String second, String third, int leader) {
@@ -47,6 +49,8 @@ class LogComparisonTest {
             delimiter = '|',
             value = {
                 "5:30 gap  | 5:20      | 5:20 | on broker 1, has a gap",
+                "5:30 gap tolerates20 | 5:20 | 5:10 | on broker 1, has a gap",
+                "5:30 gap  | 5:25 gap tolerates20 | 5:10 | on broker 1, has a gap",
                 "empty gap | empty     | empty | mount that disk",
                 "empty DIRECTORY | 5:30 | 5:30 | brokers [1] have started without",
                 "2:10 DIRECTORY  | 5:30 | 5:30 | brokers [1] have started without",
@@ -112,6 +116,7 @@ class LogComparisonTest {
                                 .filter(loss -> description.contains(loss.name()))
                                 .findAny()
                                 .orElse(ReplicaLog.Loss.NONE),
-                        description.contains("had30") ? 30 : 0);
+                        description.contains("had30") ? 30 : 0)
+                .tolerating(description.contains("tolerates20") ? 20 : 0);
     }
 }
