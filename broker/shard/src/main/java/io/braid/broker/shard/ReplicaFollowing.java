@@ -9,6 +9,7 @@ import io.braid.log.entry.CorruptRunException;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.entry.RunRows;
+import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.RowPrefetch;
 import java.io.IOException;
 import java.util.Optional;
@@ -188,19 +189,25 @@ final class ReplicaFollowing extends ShardComponent {
             return position();
         }
         if (fitted && replica.position().error() != Errors.NONE) {
-            logMissingAtLeader();
+            logMisfit(response.divergence().orElseThrow());
         }
         host.onReplicated();
         return position();
     }
 
-    private void logMissingAtLeader() {
+    /** A log that cannot replay its entries is also replaced if only its uncommitted tail diverges, which loses nothing. */
+    private void logMisfit(EpochEndLsn leaders) {
+        long committedLsn = Math.max(replica.commitLsn(), log.markedCommitLsn());
+        if (replica.truncationPoint(leaders) >= committedLsn) {
+            LOG.warn("event=replica_replacing shard={}", host.shardId());
+            return;
+        }
         LOG.error(
                 "event=committed_entries_missing_at_leader shard={} leader={} epoch={} committed={} end={} action={}",
                 host.shardId(),
                 replica.position().leaderId(),
                 replica.leaderEpoch(),
-                Math.max(replica.commitLsn(), log.markedCommitLsn()),
+                committedLsn,
                 replica.nextLsn(),
                 replica.refusesLeader() ? "keep" : "replace");
     }

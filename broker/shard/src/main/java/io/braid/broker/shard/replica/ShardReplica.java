@@ -786,8 +786,13 @@ public final class ShardReplica {
         return follower != null && follower.refuses();
     }
 
+    /** Returns the LSN from which this log differs from the leader's. */
+    public long truncationPoint(EpochEndLsn leaders) {
+        return FollowerState.truncationPoint(leaders, store.epochs(), store.nextLsn());
+    }
+
     private boolean truncate(EpochEndLsn leaders, long nowMs) throws IOException {
-        long lsn = FollowerState.truncationPoint(leaders, store.epochs(), store.nextLsn());
+        long lsn = truncationPoint(leaders);
         if (lsn >= store.nextLsn()) {
             return false;
         }
