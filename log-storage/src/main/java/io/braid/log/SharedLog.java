@@ -5,10 +5,7 @@ import io.braid.log.catalog.OpenArchive;
 import io.braid.log.compact.CompactionResult;
 import io.braid.log.compact.CompactionScan;
 import io.braid.log.copy.LogSnapshot;
-import io.braid.log.damage.EntryRepair;
-import io.braid.log.damage.Hole;
 import io.braid.log.damage.LogDamage;
-import io.braid.log.disk.IoSupplier;
 import io.braid.log.disk.LogFlusher;
 import io.braid.log.disk.LogFullException;
 import io.braid.log.disk.LogWitness;
@@ -31,11 +28,9 @@ import io.braid.log.merge.LiveManifest;
 import io.braid.log.merge.MergeBudget;
 import io.braid.log.merge.Merger;
 import io.braid.log.read.EntryView;
-import io.braid.log.read.LostSegments;
 import io.braid.log.read.PartitionProducers;
 import io.braid.log.read.PartitionView;
 import io.braid.log.read.PartitionViews;
-import io.braid.log.recovery.GapMarker;
 import io.braid.log.recovery.LogRecovery;
 import io.braid.log.recovery.LogTag;
 import io.braid.log.remote.RemoteWaits;
@@ -47,7 +42,6 @@ import io.braid.log.retention.RetentionScan;
 import io.braid.log.segment.FilePins;
 import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentSet;
-import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;
 import io.braid.log.table.LogTables;
 import io.braid.log.table.PartitionKey;
@@ -100,16 +94,13 @@ public final class SharedLog implements AutoCloseable {
     private final LogErasure erasure;
     private final CommitMark commitMark;
     private final LogScrub scrub;
+    private final LogRepairs repairs;
 
     private LogTables tables;
     private SegmentSet segments;
     private LogArchive archive;
     private IntPredicate rowUsers = row -> true;
     private Optional<LostEntries> lost = Optional.empty();
-    private Optional<EntryRepair> replay = Optional.empty();
-    private Optional<SegmentRepair> restore = Optional.empty();
-    private boolean dropsMissingFiles;
-    private long recoveredLsn;
     private long firstPollMs = Long.MAX_VALUE;
     private long confirmedLsn; // The commit LSN that the replica has reported since the log was opened.
     private boolean deleted;
@@ -158,6 +149,7 @@ public final class SharedLog implements AutoCloseable {
                 new CompactionHandover(new Compactor(context, mergeBudget, manifest, flusher), reclaim, state);
         this.archiveAccess =
                 new ArchiveAccess(state, maintenance, checkpoints, merger, compaction, reclaim, flusher, pins);
+        this.repairs = new LogRepairs(this, context, state, manifest, maintenance);
         this.keyIndex = new KeyIndex(context, pins, flusher, flusher::flushedLsn);
         this.scrub = new LogScrub(
                 context, maintenance.damage(), checkpoints, keyIndex, flusher::flushedPosition, tail::logTag);
@@ -373,81 +365,8 @@ public final class SharedLog implements AutoCloseable {
         return scrub;
     }
 
-    /** Returns a read of one verified batch for a replica that patches it. The read blocks, and any thread may run it. */
-    public IoSupplier<Optional<ByteBuffer>> batchAt(PartitionKey key, long baseOffset) {
-        int row = tables.partitions.find(key.idMsb(), key.idLsb(), key.partition());
-        if (row < 0) {
-            return Optional::empty;
-        }
-        PartitionView view = view(row);
-        return () -> view.batchAt(baseOffset);
-    }
-
-    /**
-     * Returns a read of the intact entries in a range for a replica that patches them. It omits merged entries, and those that the
-     * other log may not share. The read blocks, and any thread may run it.
-     *
-     * @param epoch see {@link EntryRepair#epochOf}
-     */
-    public IoSupplier<ByteBuffer> entriesAt(long fromLsn, long toLsn, int epoch) {
-        EpochEndLsn shared = tables.epochs.endOf(epoch, nextLsn());
-        long endLsn = shared.leaderEpoch() == epoch ? Math.min(toLsn, shared.endLsn()) : fromLsn;
-        EntryView view = entries();
-        return () -> view.intactEntries(fromLsn, endLsn, epoch, Hole.MAX_BYTES);
-    }
-
-    /** Starts an attempt to fill the log's holes. */
-    public EntryRepair repairEntries() {
-        Optional<LostEntries> gap = lost.filter(entries -> entries.toLsn() > entries.fromLsn());
-        return new EntryRepair(
-                context,
-                tail.logTag(),
-                damage(),
-                new LostSegments(segments.list(), views.index(), views.tables()),
-                tables.epochs.copy(),
-                entries().offsets().countedFrom(),
-                gap,
-                gap.filter(entries -> nextLsn() == recoveredLsn && canReplayTo(entries.fromLsn()))
-                        .isPresent());
-    }
-
-    /** Makes {@link #close} complete a repair that needs a replay. Returns false if the log has continued meanwhile. */
-    public boolean replayAfterClose(EntryRepair repair) {
-        if (repair.isOf(segments.all())
-                && nextLsn() == recoveredLsn
-                && lost.filter(gap -> canReplayTo(gap.fromLsn())).isPresent()) {
-            replay = Optional.of(repair);
-        }
-        return awaitsReplay();
-    }
-
-    /** Starts an attempt to return segments from an earlier copy of this log. */
-    public SegmentRestore restoreSegments() {
-        return new SegmentRestore(context.files(), damage(), contents(), tables.epochs.copy());
-    }
-
-    /** Starts an attempt to rebuild segments from another replica, if the log needs and allows one. An archive fixes their boundaries. */
-    public Optional<SegmentRebuild> rebuildSegments() {
-        return damage().areTablesComplete() && tables.archive.catalog().isEmpty() && !awaitsReplay()
-                ? Optional.of(new SegmentRebuild(context, damage(), manifest, contents(), tables.epochs.copy()))
-                        .filter(SegmentRebuild::isNeeded)
-                : Optional.empty();
-    }
-
-    /** Makes {@link #close} install the prepared segments. */
-    public void restoreAfterClose(SegmentRepair prepared) {
-        restore = Optional.of(prepared);
-    }
-
-    /** Makes {@link #close} give up the segments of which only an index is left. Returns whether there are any. */
-    public boolean dropMissingFilesAfterClose() {
-        dropsMissingFiles = !maintenance.losses().withoutFile().isEmpty();
-        return dropsMissingFiles;
-    }
-
-    /** Returns whether the log must be closed and opened again, without any further change. */
-    public boolean awaitsReplay() {
-        return replay.isPresent() || restore.isPresent() || dropsMissingFiles;
+    public LogRepairs repairs() {
+        return repairs;
     }
 
     /** Returns an LSN below which this log has held committed entries, also before it was opened. Any thread. */
@@ -776,7 +695,7 @@ public final class SharedLog implements AutoCloseable {
         boolean hasGap =
                 recovered.lost().filter(gap -> gap.toLsn() > gap.fromLsn()).isPresent();
         damage().onRecovered(recovered.damage(), hasGap, suspectHolders(recovered.lost()), recovered.tablesComplete());
-        recoveredLsn = recovered.nextLsn();
+        repairs.onRecovered(recovered.nextLsn());
         lost = recovered
                 .lost()
                 .or(() -> missingEntries(recovered.nextLsn()))
@@ -853,19 +772,9 @@ public final class SharedLog implements AutoCloseable {
             appender.rollActive();
             if (!lifecycle.hasFailed() && !tables.hasFailed()) {
                 compaction.changes().finish();
-                if (dropsMissingFiles) {
-                    maintenance.losses().dropWithoutFile(maintenance.deleted(), maintenance::finish);
-                } else {
-                    maintenance.finish();
-                }
+                repairs.finishMaintenance();
                 commitMark.raise(safeLsn());
-                if (replay.filter(repair -> canReplayTo(lost.orElseThrow().fromLsn()))
-                        .isPresent()) {
-                    replay.get().prepareReplay();
-                    GapMarker.remove(context.files().directory());
-                } else if (restore.isPresent()) {
-                    restore.get().install(segments.list(), manifest, maintenance.deleted(), lost);
-                }
+                repairs.install();
             }
         } finally {
             archive.stop();

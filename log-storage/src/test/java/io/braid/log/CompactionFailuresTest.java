@@ -211,9 +211,9 @@ class CompactionFailuresTest extends CompactedLog {
         log.open();
 
         try (LogFixture earlier = new LogFixture(root.resolve("earlier"), log.config)) {
-            SegmentRestore restore = log.log.restoreSegments();
+            SegmentRestore restore = log.log.repairs().restoreSegments();
             assertThat(restore.prepare(earlier.log, topic -> true)).isTrue();
-            log.log.restoreAfterClose(restore);
+            log.log.repairs().restoreAfterClose(restore);
         }
         log.close();
         log.open();

@@ -168,6 +168,7 @@ class DamageTest {
     private static void patch(LogFixture log, LogFixture peer) throws IOException {
         for (DamagedBatch batch : log.log.damage().batches(10)) {
             ByteBuffer copy = peer.log
+                    .repairs()
                     .batchAt(batch.partition(), batch.at().baseOffset())
                     .get()
                     .orElseThrow();
@@ -177,17 +178,18 @@ class DamageTest {
 
     /** Fills the holes from one peer, and reopens the log if it has a gap. */
     private static void fill(LogFixture log, LogFixture peer) throws IOException {
-        EntryRepair repair = log.log.repairEntries();
+        EntryRepair repair = log.log.repairs().repairEntries();
         for (Hole hole : repair.holes()) {
             if (!repair.correct(hole)) {
                 repair.patch(
                         hole,
                         List.of(peer.log
+                                .repairs()
                                 .entriesAt(hole.fromLsn(), hole.toLsn(), repair.epochOf(hole))
                                 .get()));
             }
         }
-        if (repair.needsReplay() && log.log.replayAfterClose(repair)) {
+        if (repair.needsReplay() && log.log.repairs().replayAfterClose(repair)) {
             log.reopen();
             settle(log);
         }
@@ -242,14 +244,18 @@ class DamageTest {
             erase(one, 41, 41);
             erase(other, 43, 43);
             scrub(log);
-            EntryRepair repair = log.log.repairEntries();
+            EntryRepair repair = log.log.repairs().repairEntries();
             Hole hole = repair.holes().get(0);
-            ByteBuffer first = one.log.entriesAt(41, 44, 0).get();
+            ByteBuffer first = one.log.repairs().entriesAt(41, 44, 0).get();
 
-            assertThat(one.log.entriesAt(41, 44, 1).get().hasRemaining()).isFalse();
+            assertThat(one.log.repairs().entriesAt(41, 44, 1).get().hasRemaining())
+                    .isFalse();
             assertThat(repair.patch(hole, List.of(first))).isFalse();
             assertThat(repair.patch(
-                            hole, List.of(first, other.log.entriesAt(41, 44, 0).get())))
+                            hole,
+                            List.of(
+                                    first,
+                                    other.log.repairs().entriesAt(41, 44, 0).get())))
                     .isTrue();
             assertRepaired(log);
         }
@@ -262,7 +268,7 @@ class DamageTest {
         try (LogFixture log = write("log")) {
             flipBatch(log, 42, at);
             scrub(log);
-            EntryRepair repair = log.log.repairEntries();
+            EntryRepair repair = log.log.repairs().repairEntries();
 
             assertThat(repair.correct(repair.holes().get(0))).isTrue();
             assertRepaired(log);

@@ -100,7 +100,7 @@ class GivenUpRecordsTest {
     }
 
     private void giveUp() throws IOException {
-        EntryRepair repair = log.log.repairEntries();
+        EntryRepair repair = log.log.repairs().repairEntries();
         for (Hole hole : repair.holes()) {
             assertThat(repair.discard(hole)).isTrue();
         }
@@ -171,7 +171,8 @@ class GivenUpRecordsTest {
                     .release();
             assertThatThrownBy(() -> new EntryReader().read(log.log.entries(), 2, 1 << 20, LogFixture.ALLOC))
                     .isInstanceOf(LsnDeletedException.class);
-            assertThat(log.log.entriesAt(2, 3, 0).get().hasRemaining()).isFalse();
+            assertThat(log.log.repairs().entriesAt(2, 3, 0).get().hasRemaining())
+                    .isFalse();
             log.reopen();
         }
         other.log.close();
@@ -233,7 +234,7 @@ class GivenUpRecordsTest {
         settle(log);
         assertThat(log.log.damage().isDamaged()).isTrue();
 
-        assertThat(log.log.dropMissingFilesAfterClose()).isTrue();
+        assertThat(log.log.repairs().dropMissingFilesAfterClose()).isTrue();
         for (int restarts = 0; restarts < 2; restarts++) {
             log.reopen();
             settle(log);
@@ -253,7 +254,7 @@ class GivenUpRecordsTest {
         log.close();
         Files.move(file, temp.resolve("aside"));
         log.open();
-        assertThat(log.log.dropMissingFilesAfterClose()).isTrue();
+        assertThat(log.log.repairs().dropMissingFilesAfterClose()).isTrue();
 
         Files.move(temp.resolve("aside"), file);
         log.reopen();

@@ -149,7 +149,7 @@ class SegmentRebuildTest {
     }
 
     private SegmentRebuild prepare(BatchFilter erasures) throws IOException {
-        SegmentRebuild rebuild = log.log.rebuildSegments().orElseThrow();
+        SegmentRebuild rebuild = log.log.repairs().rebuildSegments().orElseThrow();
         rebuild.prepare(
                 List.of(
                         request -> SegmentDonation.read(donor.log, request).get(),
@@ -159,7 +159,7 @@ class SegmentRebuildTest {
     }
 
     private void rebuild(BatchFilter erasures) throws IOException {
-        log.log.restoreAfterClose(prepare(erasures));
+        log.log.repairs().restoreAfterClose(prepare(erasures));
         log.close();
         log.open();
     }
@@ -170,7 +170,7 @@ class SegmentRebuildTest {
         settle(log);
         assertThat(log.log.lostEntries()).isEmpty();
         assertThat(log.log.damage().describe()).isEmpty();
-        assertThat(log.log.rebuildSegments()).isEmpty();
+        assertThat(log.log.repairs().rebuildSegments()).isEmpty();
         assertThat(contents()).containsExactlyElementsOf(expected);
         log.verify();
     }
@@ -393,7 +393,7 @@ class SegmentRebuildTest {
         for (int restarts = 0; restarts < 3; restarts++) {
             checkAll(log);
             assertThat(log.log.damage().areTablesComplete()).isFalse();
-            assertThat(log.log.rebuildSegments()).isEmpty();
+            assertThat(log.log.repairs().rebuildSegments()).isEmpty();
             log.reopen();
         }
     }

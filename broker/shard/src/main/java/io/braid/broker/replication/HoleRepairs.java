@@ -5,7 +5,6 @@ import io.braid.broker.peer.ReplicaEntriesRequest;
 import io.braid.broker.peer.ReplicaEntriesResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.Shards;
-import io.braid.log.SharedLog;
 import io.braid.log.damage.EntryRepair;
 import io.braid.log.damage.Hole;
 import io.braid.log.disk.IoSupplier;
@@ -32,7 +31,7 @@ record HoleRepairs(MetadataSource metadata, Shards shards, PeerCalls peers, Exec
         }
         return shards.inspect(
                         request.shardId(),
-                        log -> log.entriesAt(request.fromLsn(), request.toLsn(), request.leaderEpoch()))
+                        log -> log.repairs().entriesAt(request.fromLsn(), request.toLsn(), request.leaderEpoch()))
                 .thenCompose(read -> onDisk(read.orElseThrow()))
                 .thenApply(entries -> new ReplicaEntriesResponse(Utils.toArray(entries)))
                 .exceptionally(unreadable -> new ReplicaEntriesResponse());
@@ -44,7 +43,7 @@ record HoleRepairs(MetadataSource metadata, Shards shards, PeerCalls peers, Exec
      * @param lossAccepted whether fillers replace the entries that no replica provides
      */
     CompletableFuture<Boolean> fillAll(int shardId, List<Integer> donors, boolean lossAccepted) {
-        return shards.inspect(shardId, SharedLog::repairEntries)
+        return shards.inspect(shardId, log -> log.repairs().repairEntries())
                 .thenCompose(found -> {
                     EntryRepair repair = found.orElseThrow();
                     CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);

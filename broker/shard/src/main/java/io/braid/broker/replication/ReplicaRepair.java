@@ -98,7 +98,7 @@ public final class ReplicaRepair implements Component {
                     .thenApply(intact -> new ReplicaBatchResponse(intact, new byte[0]));
         }
         PartitionKey key = PartitionKey.of(request.topicId(), request.partition());
-        return shards.inspect(request.shardId(), log -> log.batchAt(key, request.baseOffset()))
+        return shards.inspect(request.shardId(), log -> log.repairs().batchAt(key, request.baseOffset()))
                 .thenApplyAsync(
                         read -> {
                             try {

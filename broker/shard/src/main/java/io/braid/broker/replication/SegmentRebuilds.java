@@ -10,7 +10,6 @@ import io.braid.log.SegmentDonation;
 import io.braid.log.SegmentDonation.Chunk;
 import io.braid.log.SegmentDonation.Request;
 import io.braid.log.SegmentRebuild;
-import io.braid.log.SharedLog;
 import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,8 +104,10 @@ final class SegmentRebuilds implements AutoCloseable {
     private boolean rebuild(int shardId, List<Integer> donors) {
         long startedMs = metadata.runtime().monotonicMs();
         List<Erasure> erasures = metadata.image().erasures().active();
-        Optional<SegmentRebuild> rebuild =
-                shards.inspect(shardId, SharedLog::rebuildSegments).join().flatMap(needed -> needed);
+        Optional<SegmentRebuild> rebuild = shards.inspect(
+                        shardId, log -> log.repairs().rebuildSegments())
+                .join()
+                .flatMap(needed -> needed);
         if (rebuild.isEmpty()) {
             return false;
         }

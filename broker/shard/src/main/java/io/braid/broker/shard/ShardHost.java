@@ -684,7 +684,10 @@ final class ShardHost {
         following.tick();
         if (offline) {
             failCalls(); // Not in goOffline, so that a failing step can report its own error first.
-            awaitsRebuild = (defective || log.stateIsCorrupt() || log.failedOnStore() || log.awaitsReplay())
+            awaitsRebuild = (defective
+                            || log.stateIsCorrupt()
+                            || log.failedOnStore()
+                            || log.repairs().awaitsReplay())
                     && !withdrawal.isPending();
         } else {
             calls.removeIf(ShardCall::isDone);

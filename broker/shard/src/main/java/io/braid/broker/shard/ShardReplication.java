@@ -177,7 +177,7 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
     public CompletableFuture<Boolean> replay(int shardId, EntryRepair repair) {
         return shards.query(shardId, Delivery.QUEUED, false, host -> {
             boolean idle = !host.offline() && !host.awaitsWithdrawal() && host.leaderEpoch() < 0;
-            if (!idle || !host.log().replayAfterClose(repair)) {
+            if (!idle || !host.log().repairs().replayAfterClose(repair)) {
                 return false;
             }
             host.retire();
@@ -191,7 +191,7 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
             if (host.offline()) {
                 return false;
             }
-            host.log().restoreAfterClose(repair);
+            host.log().repairs().restoreAfterClose(repair);
             host.retire();
             return true;
         });
@@ -200,7 +200,7 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
     /** Reopens a log without the segments whose files are missing, if it has any. Returns whether it does. Any thread. */
     public CompletableFuture<Boolean> dropMissingFiles(int shardId) {
         return shards.query(shardId, Delivery.QUEUED, false, host -> {
-            if (host.offline() || !host.log().dropMissingFilesAfterClose()) {
+            if (host.offline() || !host.log().repairs().dropMissingFilesAfterClose()) {
                 return false;
             }
             host.retire();

@@ -119,7 +119,7 @@ public final class Scenarios {
                     "unclean-elections",
                     "",
                     script -> destroyEntry(script, 6_000, DataFaults.Loss.FILE),
-                    cluster -> Probes.skip("io.braid.log.SharedLog.dropMissingFilesAfterClose", false)),
+                    cluster -> Probes.skip("io.braid.log.LogRepairs.dropMissingFilesAfterClose", false)),
             new Scenario(
                     "segment-and-index-beyond-repair",
                     1,
@@ -136,7 +136,7 @@ public final class Scenarios {
                         script.pause(15_000);
                         new DataFaults(script.cluster()).deleteSegmentOfEachReplica(script.shard());
                     },
-                    cluster -> Probes.skip("io.braid.log.SharedLog.rebuildSegments", Optional.empty())),
+                    cluster -> Probes.skip("io.braid.log.LogRepairs.rebuildSegments", Optional.empty())),
             new Scenario(
                     "copy-from-a-mount-point",
                     1,

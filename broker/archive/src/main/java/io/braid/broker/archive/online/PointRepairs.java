@@ -5,7 +5,6 @@ import io.braid.broker.archive.point.RestorePoint;
 import io.braid.broker.archive.point.RestorePoints;
 import io.braid.broker.shard.Shards;
 import io.braid.log.SegmentRestore;
-import io.braid.log.SharedLog;
 import io.braid.log.damage.DamagedBatch;
 import io.braid.log.damage.LogDamage;
 import io.braid.log.remote.RemoteWaits;
@@ -126,7 +125,8 @@ final class PointRepairs implements AutoCloseable {
             if (!damage.isDamaged() || !node.image().erasures().active().isEmpty()) {
                 return !damage.isDamaged();
             }
-            SegmentRestore restore = RestoreNode.await(shards.inspect(shardId, SharedLog::restoreSegments))
+            SegmentRestore restore = RestoreNode.await(
+                            shards.inspect(shardId, log -> log.repairs().restoreSegments()))
                     .orElseThrow(() -> new IOException("the log is closed"));
             if (!restore.prepare(saved.sealed(), topicId -> node.image().hasTopic(topicId))) {
                 return false;

@@ -125,7 +125,7 @@ final class PointShard implements Closeable {
     /** Returns the stored batch with a base offset, or empty if the point has no intact one. */
     Optional<ByteBuffer> batchAt(PartitionKey key, long baseOffset) throws IOException {
         try {
-            return log.batchAt(key, baseOffset).get();
+            return log.repairs().batchAt(key, baseOffset).get();
         } catch (CorruptBatchException e) {
             return Optional.empty();
         }
