@@ -31,6 +31,7 @@ import io.braid.broker.http.cluster.ErasureRoutes;
 import io.braid.broker.http.cluster.StorageRoutes;
 import io.braid.broker.http.durable.StreamRoutes;
 import io.braid.broker.http.group.GroupRoutes;
+import io.braid.broker.http.group.GroupWait;
 import io.braid.broker.http.mirror.MirrorRoutes;
 import io.braid.broker.http.queue.QueueRoutes;
 import io.braid.broker.http.queue.WorkerRoutes;
@@ -112,6 +113,7 @@ record HttpInterface(HttpApi admin, List<Route> data, Dispatcher dispatcher, Htt
     static List<Route> dataRoutes(Cluster cluster, RecordSchemas schemas, RecordRoutes records) {
         List<Route> data = new ArrayList<>(new WorkerRoutes(cluster, schemas).routes());
         data.addAll(records.routes());
+        data.add(GroupWait.route(cluster));
         return data;
     }
 

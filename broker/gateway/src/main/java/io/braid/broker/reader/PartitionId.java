@@ -4,7 +4,7 @@ import io.braid.protocol.fetch.FetchTarget;
 import org.apache.kafka.common.Uuid;
 
 /** A partition of one incarnation of a topic. */
-record PartitionId(Uuid topicId, int partition) implements FetchTarget {
+public record PartitionId(Uuid topicId, int partition) implements FetchTarget {
     /** Returns no name, because readers fetch by topic id. */
     @Override
     public String topic() {

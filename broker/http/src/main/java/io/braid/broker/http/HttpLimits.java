@@ -54,11 +54,14 @@ public final class HttpLimits {
     /** The limit for event streams, across all users. */
     public static final int MAX_STREAMS = 200;
 
-    /** The limit for requests that wait for the records of a queue, across all users. They do not count as in flight. */
+    /** The limit for requests that wait for a group or for the records of a queue, across all users. They do not count as in flight. */
     public static final int MAX_LONG_POLLS = 500;
 
     /** The limit for records in one receive, and for receipts in one acknowledgement. */
     public static final int MAX_RECEIPTS = 500;
+
+    /** The limit for the records that one request waits for a group to pass. */
+    public static final int MAX_WAIT_POSITIONS = 200;
 
     public static final int MAX_RECEIVE_PARTITIONS = 1000;
 

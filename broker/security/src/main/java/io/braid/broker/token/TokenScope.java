@@ -15,7 +15,7 @@ import org.apache.kafka.common.internals.Topic;
  * The resources and operations that a token covers.
  *
  * @param keys the record keys; without these and a {@code keyPrefix}, the token covers all keys of the topics
- * @param groups the share groups in which the holder may work
+ * @param groups the share groups in which the holder may work, and the consumer groups for which it may wait
  */
 public record TokenScope(
         Set<Operation> operations,

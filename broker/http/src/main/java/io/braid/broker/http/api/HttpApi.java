@@ -34,7 +34,8 @@ public final class HttpApi implements HttpService {
     private final SharedCapacity registrySlots =
             new SharedCapacity("schema registry requests in flight", HttpLimits.MAX_REGISTRY_REQUESTS, 0);
     private final SharedCapacity streamSlots = new SharedCapacity("event streams", HttpLimits.MAX_STREAMS, 0);
-    private final SharedCapacity pollSlots = new SharedCapacity("waiting receives", HttpLimits.MAX_LONG_POLLS, 0);
+    private final SharedCapacity pollSlots =
+            new SharedCapacity("waiting receives and waits for groups", HttpLimits.MAX_LONG_POLLS, 0);
     private final SharedCapacity memory;
 
     /**

@@ -14,6 +14,8 @@ public record Permission(Operation operation, Target target) {
         STREAM,
         /** The path variable {@code group}. */
         GROUP,
+        /** The path variable {@code group}, and the topics of the body's {@code positions}. */
+        GROUP_AND_POSITIONS,
         /** The path variable {@code group}, and the field {@code topic} of the body. */
         GROUP_AND_TOPIC
     }
@@ -22,5 +24,6 @@ public record Permission(Operation operation, Target target) {
     public static final Permission READ_FILTERED_TOPIC = new Permission(Operation.READ, Target.FILTERED_TOPIC);
     public static final Permission WRITE_TOPIC = new Permission(Operation.WRITE, Target.TOPIC);
     public static final Permission RECEIVE = new Permission(Operation.READ, Target.GROUP_AND_TOPIC);
+    public static final Permission WAIT = new Permission(Operation.READ, Target.GROUP_AND_POSITIONS);
     public static final Permission ACKNOWLEDGE = new Permission(Operation.READ, Target.GROUP);
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.http.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.http.Response;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.token.TokenScope;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -57,7 +59,16 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
             case GROUP -> requireGroup(scope, call);
             case GROUP_AND_TOPIC -> {
                 reject(holder.checkRead());
-                return receive(scope, route, call);
+                return inGroup(
+                        scope, route, call, body -> require(scope, Operation.READ, topicOf(body), Optional.empty()));
+            }
+            case GROUP_AND_POSITIONS -> {
+                // A position names no key, so a token that is limited to keys may wait too.
+                return inGroup(
+                        scope,
+                        route,
+                        call,
+                        body -> body.path("positions").forEach(one -> requireTopic(scope, topicOf(one))));
             }
         }
         checkParameters(scope, call.query());
@@ -114,13 +125,21 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         if (!scope.operations().contains(operation)) {
             throw denied("the operation " + operation);
         }
-        if (!scope.coversTopic(topic)) {
-            throw denied("the topic " + topic);
-        }
+        requireTopic(scope, topic);
         if (scope.limitsKeys() && key.filter(scope::namesKey).isEmpty()) {
             throw denied(
                     key.isPresent() ? "this key" : "all keys of the topic; use /keys/KEY, or read /records?key=KEY");
         }
+    }
+
+    private static void requireTopic(TokenScope scope, String topic) {
+        if (!scope.coversTopic(topic)) {
+            throw denied("the topic " + topic);
+        }
+    }
+
+    private static String topicOf(JsonNode object) {
+        return Call.string(object, "topic").orElseThrow(() -> HttpError.invalid("the field topic is required"));
     }
 
     private static void requireGroup(TokenScope scope, Call call) {
@@ -129,13 +148,12 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         }
     }
 
-    /** Reads the body first, because it names the topic. */
-    private static CompletableFuture<Response> receive(TokenScope scope, Route route, Call call) {
+    /** Reads the body first, because it names the topics. */
+    private static CompletableFuture<Response> inGroup(
+            TokenScope scope, Route route, Call call, Consumer<JsonNode> check) {
         requireGroup(scope, call);
         return call.content().get().thenCompose(body -> {
-            String topic = Call.string(JsonInput.tree(body), "topic")
-                    .orElseThrow(() -> HttpError.invalid("the field topic is required"));
-            require(scope, Operation.READ, topic, Optional.empty());
+            check.accept(JsonInput.tree(body));
             body.reset();
             return route.handler().handle(call.withContent(() -> CompletableFuture.completedFuture(body)));
         });

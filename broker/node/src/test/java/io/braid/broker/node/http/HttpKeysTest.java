@@ -64,4 +64,11 @@ class HttpKeysTest {
             super(shared);
         }
     }
+
+    @Nested
+    class GroupWaits extends GroupWaitCases {
+        GroupWaits() {
+            super(shared);
+        }
+    }
 }

@@ -232,7 +232,7 @@ class HttpQueuesTest {
     @Test
     @Limit(
             kind = Limit.Kind.SHARED,
-            of = "HTTP receives that wait for records; one user may have half",
+            of = "HTTP requests that wait for a queue or a group; one user may have half",
             value = HttpLimits.MAX_LONG_POLLS,
             unit = "requests",
             error = "HTTP 503 or 429")
@@ -248,6 +248,9 @@ class HttpQueuesTest {
                 }
             }
             assertThat(workers).hasSizeGreaterThanOrEqualTo(HttpLimits.MAX_LONG_POLLS / 2);
+            assertThat(as("admin", "POST", "groups/any/wait", "{'positions': []}")
+                            .text())
+                    .contains("waits for groups");
             assertThat(describe("busy")).contains("\"backlog\":0").doesNotContain("backlogIsEstimate");
         } finally {
             for (Socket worker : workers) {

@@ -161,6 +161,22 @@ class IdentityProviderTest {
         }
     }
 
+    @Test
+    void waitNeedsTheGroupAndTheTopicInTheTokenAndItsUsersPermission() throws Exception {
+        String token = token(rsa, ANN.replace("'keyPrefix'", "'groups':['view'],'keyPrefix'"));
+
+        assertThat(await("view", "orders", token)).isEqualTo("GROUP_BEHIND");
+        assertThat(await("other", "orders", token)).isEqualTo("INSUFFICIENT_SCOPE");
+        assertThat(await("view", "payments", token)).isEqualTo("INSUFFICIENT_SCOPE");
+        assertThat(await("view", "orders", token(rsa, "{'sub':'stranger'}"))).isEqualTo("GROUP_AUTHORIZATION_FAILED");
+    }
+
+    private String await(String group, String topic, String token) throws Exception {
+        String body = "{'positions':[{'topic':'" + topic + "','partition':0,'offset':0}],'waitMs':0}";
+        return http.post("/v1/groups/" + group + "/wait", body, "authorization", "Bearer " + token)
+                .error();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
     {'aud':'mail'} | Audience

@@ -41,8 +41,8 @@ class ResourceLimitsPageTest {
         List<Limit> limits = new ArrayList<>();
         Path root = Path.of("src/test/java");
         try (Stream<Path> files = Files.walk(root)) {
-            for (Path source :
-                    files.filter(file -> file.toString().endsWith("Test.java")).toList()) {
+            for (Path source : files.filter(file -> file.toString().matches(".*(Test|Cases)\\.java"))
+                    .toList()) {
                 String name =
                         root.relativize(source).toString().replace(".java", "").replace('/', '.');
                 for (Method method :
