@@ -46,6 +46,9 @@ public final class MetadataVersion {
     /** From this level on, a conditional append can require any record of its key. */
     public static final short ANY_KEY_RECORD = 17;
 
+    /** From this level on, a batch can depend on several keys, and can have a command id. */
+    public static final short ATOMIC_APPENDS = 17;
+
     /** From this level on, a topic whose partitioner was removed has a placement epoch above 0. */
     public static final short REMOVED_PARTITIONERS = 17;
 

@@ -13,6 +13,8 @@ import static io.braid.log.table.ProducerRow.TIMESTAMP;
 
 import io.braid.log.rows.RowChunks;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
+import io.braid.protocol.records.EndOfTransaction;
 import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 import org.agrona.collections.LongArrayList;
@@ -166,6 +168,10 @@ public final class ProducerTable {
         }
         short epoch = BatchHeader.producerEpoch(buffer, at);
         long timestampMs = Math.max(nowMs, BatchHeader.maxTimestamp(buffer, at));
+        if (CommandId.isCommand(producerId)) {
+            onCommand(partitionRow, buffer, at, timestampMs);
+            return;
+        }
         // Sequence 0 depends on no earlier state, so a replay need not load the producer.
         int known = BatchHeader.baseSequence(buffer, at) == 0 && !BatchHeader.isControl(buffer, at)
                 ? NONE
@@ -190,6 +196,31 @@ public final class ProducerTable {
                 timestampMs);
         setFirstSequence(row, firstSequence);
         onChanged(partitionRow, row);
+    }
+
+    /**
+     * A command's row describes its only batch. An abort marker replaces that with the sequence -1, and a commit marker changes nothing.
+     * The field of the first sequence has the low bits of the batch's timestamp.
+     */
+    private void onCommand(int partitionRow, ByteBuffer buffer, int at, long timestampMs) {
+        if (BatchHeader.isControl(buffer, at)
+                && (BatchHeader.count(buffer, at) == 0 || EndOfTransaction.commits(buffer, at))) {
+            return;
+        }
+        int row = put(
+                partitionRow,
+                BatchHeader.producerId(buffer, at),
+                BatchHeader.producerEpoch(buffer, at),
+                BatchHeader.lastSequence(buffer, at),
+                BatchHeader.lastOffset(buffer, at),
+                BatchHeader.lastOffsetDelta(buffer, at),
+                timestampMs);
+        setFirstSequence(row, (int) BatchHeader.maxTimestamp(buffer, at) & Integer.MAX_VALUE);
+    }
+
+    /** Returns the maximum timestamp of a command's batch, provided that it was less than 24 days old when this log applied it. */
+    public long commandTimestampMs(int row) {
+        return timestampMs(row) - ((timestampMs(row) - firstSequence(row)) & Integer.MAX_VALUE);
     }
 
     private int cachedOrAdded(int partitionRow, long producerId) {

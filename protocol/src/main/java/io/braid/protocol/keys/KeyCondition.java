@@ -27,7 +27,7 @@ public final class KeyCondition {
     /** The retriable error for a key whose last record is in an open transaction, or whose index is not ready. */
     public static final Errors UNDECIDED = Errors.OFFSET_NOT_AVAILABLE;
 
-    private static final int BYTES = 5 * Long.BYTES;
+    static final int BYTES = 5 * Long.BYTES;
 
     private KeyCondition() {}
 
@@ -57,7 +57,7 @@ public final class KeyCondition {
         return TaggedValues.find(response, TAG).map(KeyCondition::decode);
     }
 
-    private static byte[] encode(KeyVersion version) {
+    static byte[] encode(KeyVersion version) {
         return ByteBuffer.allocate(BYTES)
                 .putLong(version.topicId().getMostSignificantBits())
                 .putLong(version.topicId().getLeastSignificantBits())
@@ -67,7 +67,7 @@ public final class KeyCondition {
                 .array();
     }
 
-    private static KeyVersion decode(byte[] value) {
+    static KeyVersion decode(byte[] value) {
         if (value.length != BYTES) {
             throw new IllegalArgumentException("the key condition has " + value.length + " bytes instead of " + BYTES);
         }

@@ -3,6 +3,7 @@ package io.braid.protocol.keys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The rule that assigns the keys of a topic to partitions. Brokers get it from {@code TopicImage.keyPlacement()}, and
@@ -30,6 +31,11 @@ public record KeyPlacement(KeyPartitioner partitioner, int partitionCount, int e
     /** Like the other overload, for a key within a buffer. */
     public int home(ByteBuffer in, int at, int length) {
         return partitionCount == 1 ? 0 : partitioner.partition(in, at, length, partitionCount);
+    }
+
+    /** Returns the key's home, or else the partition that Kafka's producer would choose. */
+    public int partitionOf(byte[] key) {
+        return hasHomes() ? home(key) : Utils.toPositive(Utils.murmur2(key)) % partitionCount;
     }
 
     /** Returns the partitions that the partitioners of stock clients choose for a key. */

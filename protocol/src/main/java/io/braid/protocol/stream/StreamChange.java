@@ -164,6 +164,12 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
 
     /** Returns an uncompressed batch with this change and at least one record. Its base sequence is 0. */
     public ByteBuffer batch(long producerId, short epoch, List<SimpleRecord> records) {
+        return batch(producerId, epoch, 0, false, records);
+    }
+
+    /** Like the other overload, with any base sequence. */
+    public ByteBuffer batch(
+            long producerId, short epoch, int sequence, boolean transactional, List<SimpleRecord> records) {
         SimpleRecord[] all = records.toArray(new SimpleRecord[0]);
         if (!isNone()) {
             SimpleRecord last = all[all.length - 1];
@@ -171,7 +177,9 @@ public record StreamChange(int flags, NamedProducer producer, long expiresAtMs, 
             headers[headers.length - 1] = new RecordHeader(HEADER, encode());
             all[all.length - 1] = new SimpleRecord(last.timestamp(), last.key(), last.value(), headers);
         }
-        ByteBuffer batch = MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, epoch, 0, all)
+        ByteBuffer batch = (transactional
+                        ? MemoryRecords.withTransactionalRecords(Compression.NONE, producerId, epoch, sequence, all)
+                        : MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, epoch, sequence, all))
                 .buffer();
         if (!isNone()) {
             BatchHeader.set(batch, 0, (short) BATCH_FLAG, BatchHeader.maxTimestamp(batch, 0));

@@ -2,6 +2,7 @@ package io.braid.broker.data;
 
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.stream.StreamStatus;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.protocol.Errors;
@@ -14,6 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
  * @param endOffset the partition's end offset, if it is not the expected one
  * @param version the key's version after a conditional append or its conflict
  * @param stream the status if the stream's state kept the batch from being stored
+ * @param unmet the current versions of the {@link Write#keys} that caused a conflict, by their index
+ * @param originalTimestampMs the maximum timestamp of the original batch if the write has repeated a command
  */
 public record WriteResult(
         Errors error,
@@ -25,10 +28,23 @@ public record WriteResult(
         int leaderEpoch,
         OptionalLong endOffset,
         Optional<KeyVersion> version,
-        Optional<StreamStatus> stream) {
+        Optional<StreamStatus> stream,
+        Map<Integer, KeyVersion> unmet,
+        OptionalLong originalTimestampMs) {
     public static WriteResult failed(Errors error, String message) {
         return new WriteResult(
-                error, message, -1, -1, -1, -1, -1, OptionalLong.empty(), Optional.empty(), Optional.empty());
+                error,
+                message,
+                -1,
+                -1,
+                -1,
+                -1,
+                -1,
+                OptionalLong.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
     }
 
     /** Returns the result for the part of the batch that starts at an offset. */
@@ -43,6 +59,8 @@ public record WriteResult(
                 leaderEpoch,
                 endOffset,
                 version,
-                stream);
+                stream,
+                unmet,
+                originalTimestampMs);
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -232,12 +233,12 @@ public final class Appends {
             for (TopicProduce topic : topics) {
                 for (PartitionProduce p : topic.partitions()) {
                     boolean due = p.takeForSubmission();
-                    if (due && p.keyCheck() != null && byKey.size() == MAX_KEY_CONDITIONS) {
+                    if (due && p.dependsOnKeys() && byKey.size() == MAX_KEY_CONDITIONS) {
                         p.reject(
                                 Errors.INVALID_REQUEST,
                                 "a request may have at most " + MAX_KEY_CONDITIONS
                                         + " batches with a condition on their key");
-                    } else if (due && p.keyCheck() != null) {
+                    } else if (due && p.dependsOnKeys()) {
                         byKey.add(p);
                     } else if (due) {
                         byShard.computeIfAbsent(p.shardId(), id -> new ArrayList<>())
@@ -275,14 +276,14 @@ public final class Appends {
             }
             shards.append(tasks);
             for (PartitionProduce p : byKey) {
-                p.append().fencedBy(MetadataFence.of(validated, p.shardId(), image));
+                p.append()
+                        .fencedBy(MetadataFence.of(validated, p.shardId(), image))
+                        .sentBy(call.caller().principal());
                 TopicImage topic = validated.topic(p.topicId()).orElseThrow();
-                KeyedAppend.Lookup lookup =
-                        keys.of(topic, p.partition(), p.keyCheck().key());
+                Function<byte[], KeyedAppend.Lookup> lookup = key -> keys.of(topic, p.partition(), key);
                 shards.append(Map.of(
                         p.shardId(),
-                        new AppendTask(
-                                List.of(p.append()), true, deadlineMs, Optional.empty(), Optional.of(lookup), this)));
+                        new AppendTask(List.of(p.append()), true, deadlineMs, p.writer(), Optional.of(lookup), this)));
             }
             if (TopicProduce.anyPartition(topics, PartitionProduce::followsMove)) {
                 onResults = pause(this::followMoves);

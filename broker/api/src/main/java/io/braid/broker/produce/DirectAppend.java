@@ -16,8 +16,6 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** A call of {@link Appends} from this node's own protocols. It has no order with other calls. */
 final class DirectAppend implements AppendCall {
-    private static final Options OPTIONS =
-            new Options(Errors.NONE, true, Write.TIMEOUT_MS, null, true, false, DeadLetterRequest.NO_COPIES);
 
     private final Sender from;
     private final List<Write> writes;
@@ -62,7 +60,9 @@ final class DirectAppend implements AppendCall {
 
     @Override
     public Options options() {
-        return OPTIONS;
+        String transactionalId = writes.get(0).transactionalId().orElse(null);
+        return new Options(
+                Errors.NONE, true, Write.TIMEOUT_MS, transactionalId, true, false, DeadLetterRequest.NO_COPIES);
     }
 
     @Override

@@ -19,16 +19,21 @@ import io.braid.protocol.AppendCondition;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamChange;
 import io.braid.protocol.stream.StreamStatus;
+import io.braid.protocol.text.KeyText;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -55,6 +60,7 @@ final class PartitionProduce extends ResolvedPartition {
     private final boolean wantsEpoch;
     private final boolean forwarded;
     private Optional<KeyVersion> expectedVersion = Optional.empty();
+    private List<KeyRequirement> required = List.of();
     private StreamCheck stream = StreamCheck.PLAIN;
     private long placement;
     private boolean arriving;
@@ -79,6 +85,7 @@ final class PartitionProduce extends ResolvedPartition {
         this.wantsEpoch = !sent.unknownTaggedFields().isEmpty() && LeaderEpochTag.in(sent) >= 0;
         try {
             expectedVersion = KeyCondition.of(sent);
+            required = KeyRequirement.of(sent);
         } catch (IllegalArgumentException e) {
             reject(Errors.INVALID_REQUEST, e.getMessage());
         }
@@ -93,6 +100,7 @@ final class PartitionProduce extends ResolvedPartition {
         this.expectedEpoch = write.expectedEpoch();
         this.wantsEpoch = true;
         this.expectedVersion = write.expectedVersion();
+        this.required = write.keys();
     }
 
     /** Returns the size of the records received, which is positive if they passed validation. */
@@ -112,6 +120,30 @@ final class PartitionProduce extends ResolvedPartition {
         if (expectedVersion.isPresent()) {
             checkVersion(topic, expectedVersion.get());
         }
+        for (int i = 0; i < required.size() && error == Errors.NONE; i++) {
+            checkRequirement(topic, required.get(i));
+        }
+    }
+
+    private void checkRequirement(TopicImage topic, KeyRequirement one) {
+        checkVersion(topic, expected(one));
+        if (error == Errors.NONE && expectedVersion.isPresent()) {
+            reject(Errors.INVALID_REQUEST, "the batch has both a key condition and a list of them; send only the list");
+        } else if (error == Errors.NONE && topic.keyPlacement().home(one.key()) != partition()) {
+            reject(
+                    KeyCondition.CONFLICT,
+                    "the key " + KeyText.quote(one.key()) + " does not belong in partition " + partition() + " of "
+                            + topic.name() + "; read the key again");
+        }
+    }
+
+    private KeyVersion expected(KeyRequirement one) {
+        return one.version().orElseGet(() -> KeyVersion.absent(topicId(), placement));
+    }
+
+    /** Returns whether the client has sent a condition on any key. */
+    boolean dependsOnKeys() {
+        return expectedVersion.isPresent() || !required.isEmpty();
     }
 
     /** Returns the change of the batch, which need not be valid. */
@@ -134,7 +166,7 @@ final class PartitionProduce extends ResolvedPartition {
                         "the batch has the stream attribute, but no valid " + StreamChange.HEADER + " header");
             }
         } else if (BatchHeader.isTransactional(records, records.position())
-                || (change.has(StreamChange.NO_MESSAGES) && expectedVersion.isPresent())) {
+                || (change.has(StreamChange.NO_MESSAGES) && dependsOnKeys())) {
             reject(Errors.INVALID_RECORD, "this change of a stream cannot be part of a transaction or depend on a key");
         } else if (change.has(StreamChange.CLOSES | StreamChange.INITIAL) && !StreamSettings.isStream(topic)) {
             reject(
@@ -142,9 +174,19 @@ final class PartitionProduce extends ResolvedPartition {
                     "topic " + topic.name() + " cannot be closed, because it was created without "
                             + StreamSettings.CONTENT_TYPE);
         } else if (change.has(StreamChange.NO_MESSAGES)) {
-            checked = CheckedBatch.accepted(
-                    change.isQuery() ? PartitionAppend.noBatch() : change.marker(wallMs.getAsLong()), -1, null);
+            checked = CheckedBatch.accepted(change.isQuery() ? query() : change.marker(wallMs.getAsLong()), -1, null);
         }
+    }
+
+    /** Returns the batch of a query. With a command id, it asks for that command instead of the stream's status. */
+    private ByteBuffer query() {
+        ByteBuffer query = PartitionAppend.noBatch();
+        long producerId = BatchHeader.producerId(records, records.position());
+        if (CommandId.isCommand(producerId)) {
+            BatchHeader.setProducer(
+                    query, 0, producerId, (short) 0, BatchHeader.baseSequence(records, records.position()));
+        }
+        return query;
     }
 
     /** Returns the status if the stream's state kept the batch from being stored, and otherwise null. */
@@ -175,8 +217,22 @@ final class PartitionProduce extends ResolvedPartition {
 
     /** Returns the key's version after a conditional append or its conflict. */
     Optional<KeyVersion> version() {
-        KeyCheck key = keyCheck();
-        return key == null || streamStatus() != null ? Optional.empty() : key.versionAfter(append);
+        return append == null || expectedVersion.isEmpty() || streamStatus() != null
+                ? Optional.empty()
+                : append.keyChecks().get(0).versionAfter(append);
+    }
+
+    /** See {@link WriteResult#unmet}. */
+    Map<Integer, KeyVersion> unmet() {
+        if (append == null || required.isEmpty() || append.error() != KeyCondition.CONFLICT) {
+            return Map.of();
+        }
+        Map<Integer, KeyVersion> unmet = new TreeMap<>();
+        for (int i = 0; i < required.size(); i++) {
+            int index = i;
+            append.keyChecks().get(i).conflict().ifPresent(current -> unmet.put(index, current));
+        }
+        return unmet;
     }
 
     WriteResult result(ClusterImage image) {
@@ -191,7 +247,9 @@ final class PartitionProduce extends ResolvedPartition {
                 reportedEpoch(image),
                 actualEnd() < 0 ? OptionalLong.empty() : OptionalLong.of(actualEnd()),
                 version(),
-                Optional.ofNullable(streamStatus()));
+                Optional.ofNullable(streamStatus()),
+                unmet(),
+                succeeded ? append.originalTimestampMs() : OptionalLong.empty());
     }
 
     private void checkVersion(TopicImage topic, KeyVersion expected) {
@@ -322,7 +380,7 @@ final class PartitionProduce extends ResolvedPartition {
         }
         if (!options.allAcks()
                 && (expectedEndOffset.isPresent()
-                        || expectedVersion.isPresent()
+                        || dependsOnKeys()
                         || !stream.change().isNone())) {
             reject(Errors.INVALID_REQUEST, "a conditional append needs acks=all");
             return;
@@ -369,7 +427,7 @@ final class PartitionProduce extends ResolvedPartition {
                 .withKeys(
                         placement,
                         checked.keys() == null ? null : checked.keys().hashes());
-        if (expectedVersion.isPresent() || expectedEndOffset.isPresent() || !stream.equals(StreamCheck.PLAIN)) {
+        if (dependsOnKeys() || expectedEndOffset.isPresent() || !stream.equals(StreamCheck.PLAIN)) {
             append.onlyIf(conditions());
         }
     }
@@ -377,15 +435,20 @@ final class PartitionProduce extends ResolvedPartition {
     private List<Precondition> conditions() {
         List<Precondition> conditions = new ArrayList<>(2);
         conditions.add(stream);
-        expectedVersion.ifPresent(version -> conditions.add(
-                new KeyCheck(checked.keys().onlyKey(), version, checked.keys().lastTimestampMs())));
+        expectedVersion.ifPresent(
+                version -> conditions.add(keyCheck(checked.keys().onlyKey(), version, KeyCheck.Mode.ALONE)));
+        KeyCheck.Mode mode = required.size() == 1 && writer.isEmpty() ? KeyCheck.Mode.ALONE : KeyCheck.Mode.EXCLUSIVE;
+        for (KeyRequirement one : required) {
+            conditions.add(
+                    keyCheck(one.key(), expected(one), one.version().isPresent() ? mode : KeyCheck.Mode.ANY_VERSION));
+        }
         expectedEndOffset.ifPresent(offset -> conditions.add(new EndCheck(offset, expectedEpoch)));
         return conditions;
     }
 
-    /** Returns the condition on the key of a valid batch, or null. */
-    KeyCheck keyCheck() {
-        return append == null ? null : append.condition(KeyCheck.class);
+    private KeyCheck keyCheck(byte[] key, KeyVersion expected, KeyCheck.Mode mode) {
+        int hash = KeyPartitioner.murmur2(ByteBuffer.wrap(key), 0, key.length);
+        return new KeyCheck(key, hash, expected, mode, checked.keys().lastTimestampMs());
     }
 
     /**

@@ -7,8 +7,11 @@ import io.braid.broker.handler.ResponseMemory;
 import io.braid.broker.peer.DeadLetterRequest;
 import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
+import io.braid.protocol.TaggedValues;
 import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.LeaderEpochTag;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
@@ -188,6 +191,11 @@ public final class ProduceHandler implements ApiHandler {
         if (p.error() == Errors.NONE) {
             reply.setBaseOffset(p.append().baseOffset())
                     .setLogAppendTimeMs(p.append().logAppendTimeMs());
+            if (ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION) {
+                p.append()
+                        .originalTimestampMs()
+                        .ifPresent(ms -> TaggedValues.addLong(reply, CommandId.ORIGINAL_TAG, ms));
+            }
         } else {
             reply.setErrorMessage(p.message());
             if (p.actualEnd() >= 0 && ctx.apiVersion() >= AppendCondition.FIRST_VERSION) {
@@ -204,6 +212,7 @@ public final class ProduceHandler implements ApiHandler {
             p.streamStatus().addTo(reply);
         }
         p.version().ifPresent(version -> KeyCondition.addVersion(reply, version));
+        KeyRequirement.addUnmet(reply, p.unmet());
         int epoch = p.reportedEpoch(appends.image());
         if (epoch >= 0) {
             LeaderEpochTag.add(reply, epoch);

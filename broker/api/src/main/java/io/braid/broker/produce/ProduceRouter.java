@@ -5,6 +5,7 @@ import io.braid.broker.access.Caller;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.StreamChange;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ record ProduceRouter(
         String id = call.options().transactionalId();
         if (requestError == Errors.NONE
                 && id != null
+                && !CommandId.isCommand(id) // only a node can begin such a transaction
                 && !authorizer.allows(call.caller(), AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID, id)) {
             requestError = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
         }

@@ -93,9 +93,10 @@ public record DirectData(
     /** See {@link ProduceRouting#inDoubt}. */
     static WriteResult afterRetry(Write write, Errors first, WriteResult retry) {
         boolean inDoubt = ProduceRouting.mayBeWritten(first)
-                && write.expectedVersion().isPresent()
+                && write.dependsOnKeys()
                 && retry.error() != Errors.NONE
-                && retry.version().isEmpty();
+                && retry.version().isEmpty()
+                && retry.unmet().isEmpty();
         return inDoubt
                 ? WriteResult.failed(Errors.REQUEST_TIMED_OUT, ProduceRouting.doubt(retry.error(), retry.message()))
                 : retry;

@@ -5,10 +5,13 @@ import io.braid.broker.data.Sender;
 import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
 import io.braid.protocol.AppendCondition;
+import io.braid.protocol.TaggedValues;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysResponse;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamStatus;
 import java.util.HashMap;
@@ -43,7 +46,10 @@ public final class ForwardedData implements DataService {
 
     @Override
     public CompletableFuture<List<WriteResult>> append(Sender from, List<Write> writes) {
-        ProduceRequestData request = new ProduceRequestData().setAcks(ACKS_ALL).setTimeoutMs(Write.TIMEOUT_MS);
+        ProduceRequestData request = new ProduceRequestData()
+                .setAcks(ACKS_ALL)
+                .setTimeoutMs(Write.TIMEOUT_MS)
+                .setTransactionalId(writes.get(0).transactionalId().orElse(null));
         int sizeBytes = 0;
         for (Write write : writes) {
             TopicProduceData topic = request.topicData().find("", write.topic().id());
@@ -74,6 +80,7 @@ public final class ForwardedData implements DataService {
             AppendCondition.addEpoch(data, write.expectedEpoch());
         }
         write.expectedVersion().ifPresent(version -> KeyCondition.add(data, version));
+        KeyRequirement.add(data, write.keys());
         LeaderEpochTag.add(data, 0);
         return data;
     }
@@ -104,6 +111,8 @@ public final class ForwardedData implements DataService {
                 LeaderEpochTag.in(response),
                 AppendCondition.endIn(response),
                 KeyCondition.versionIn(response),
-                StreamStatus.in(response));
+                StreamStatus.in(response),
+                KeyRequirement.unmetIn(response),
+                TaggedValues.findLong(response, CommandId.ORIGINAL_TAG));
     }
 }

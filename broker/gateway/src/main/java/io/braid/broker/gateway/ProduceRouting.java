@@ -2,6 +2,7 @@ package io.braid.broker.gateway;
 
 import io.braid.protocol.TaggedValues;
 import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -105,14 +106,16 @@ final class ProduceRouting
     @Override
     public ApiMessage inDoubt(ApiMessage request, ApiMessage response) {
         Set<RoutedItem.Key> conditional = requestItems((ProduceRequestData) request).stream()
-                .filter(row -> TaggedValues.find(row.data(), KeyCondition.TAG).isPresent())
+                .filter(row -> TaggedValues.find(row.data(), KeyCondition.TAG).isPresent()
+                        || TaggedValues.find(row.data(), KeyRequirement.TAG).isPresent())
                 .map(RoutedItem::key)
                 .collect(Collectors.toSet());
         for (RoutedItem<PartitionProduceResponse> row : responseItems((ProduceResponseData) response)) {
             PartitionProduceResponse result = row.data();
             if (conditional.contains(row.key())
                     && error(result) != Errors.NONE
-                    && KeyCondition.versionIn(result).isEmpty()) {
+                    && KeyCondition.versionIn(result).isEmpty()
+                    && KeyRequirement.unmetIn(result).isEmpty()) {
                 result.setErrorMessage(doubt(error(result), result.errorMessage()))
                         .setErrorCode(lost().code());
             }

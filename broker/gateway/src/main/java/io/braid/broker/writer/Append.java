@@ -1,8 +1,11 @@
 package io.braid.broker.writer;
 
+import io.braid.broker.data.Write;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.stream.StreamChange;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,6 +17,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * @param expectedEnd the offset at which the partition must end
  * @param expectedEpoch the leader epoch in which it must end there, or -1 for any
  * @param expectedVersion the version that the records' only key must have
+ * @param keys the conditions on any keys of the partition, instead of {@code expectedVersion}
  */
 public record Append(
         TopicImage topic,
@@ -22,13 +26,27 @@ public record Append(
         StreamChange change,
         OptionalLong expectedEnd,
         int expectedEpoch,
-        Optional<KeyVersion> expectedVersion) {
+        Optional<KeyVersion> expectedVersion,
+        List<KeyRequirement> keys) {
     public static Append of(TopicImage topic, int partition, List<SimpleRecord> records) {
-        return new Append(topic, partition, records, StreamChange.NONE, OptionalLong.empty(), -1, Optional.empty());
+        return new Append(
+                topic, partition, records, StreamChange.NONE, OptionalLong.empty(), -1, Optional.empty(), List.of());
     }
 
     public Append with(StreamChange other) {
-        return new Append(topic, partition, records, other, expectedEnd, expectedEpoch, expectedVersion);
+        return new Append(topic, partition, records, other, expectedEnd, expectedEpoch, expectedVersion, keys);
+    }
+
+    Append requiring(List<KeyRequirement> others) {
+        return new Append(topic, partition, records, change, expectedEnd, expectedEpoch, expectedVersion, others);
+    }
+
+    boolean dependsOnKeys() {
+        return expectedVersion.isPresent() || !keys.isEmpty();
+    }
+
+    Write toWrite(ByteBuffer batch, Optional<String> transactionalId) {
+        return new Write(topic, partition, batch, expectedEnd, expectedEpoch, expectedVersion, keys, transactionalId);
     }
 
     /** Returns whether one batch can serve both appends, given that they are for the same partition. */
@@ -37,6 +55,6 @@ public record Append(
     }
 
     private boolean isPlain() {
-        return change.isNone() && expectedEnd.isEmpty() && expectedVersion.isEmpty();
+        return change.isNone() && expectedEnd.isEmpty() && !dependsOnKeys();
     }
 }

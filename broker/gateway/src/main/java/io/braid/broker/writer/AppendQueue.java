@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
@@ -155,7 +156,7 @@ final class AppendQueue {
                     .orElse(ShardImage.NO_LEADER);
             Destination to = new Destination(batch.account, leader, batch.lane);
             // A condition on a key waits for a lookup. A partition's next batch must not overtake this one.
-            boolean alone = batch.first().expectedVersion().isPresent();
+            boolean alone = batch.first().dependsOnKeys();
             Request request = alone || batch.followsQueued ? null : open.get(to);
             if (request == null || request.sizeBytes + batch.sizeBytes > MAX_REQUEST_BYTES) {
                 request = new Request();
@@ -216,13 +217,7 @@ final class AppendQueue {
                             : batch.parts.stream()
                                     .flatMap(part -> part.append().records().stream())
                                     .toList();
-            writes.add(new Write(
-                    first.topic(),
-                    first.partition(),
-                    first.change().batch(producerId, epoch, records),
-                    first.expectedEnd(),
-                    first.expectedEpoch(),
-                    first.expectedVersion()));
+            writes.add(first.toWrite(first.change().batch(producerId, epoch, records), Optional.empty()));
         }
         IntConsumer throttle = pauseMs -> batches.forEach(
                 batch -> batch.parts.forEach(part -> part.from().throttle().accept(pauseMs)));

@@ -5,16 +5,26 @@ import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.gateway.InternalRequests;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.records.CommandId;
 import io.netty.util.concurrent.EventExecutor;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
@@ -36,6 +46,8 @@ public final class SharedWriter {
     private static final int DELETE_VERSION = 6;
     private static final int METADATA_VERSION = 12;
     private static final int EPOCH_VERSION = 4;
+    private static final long FIRST_LOCK_WAIT_MS = 2;
+    private static final long MAX_LOCK_WAIT_MS = 256;
 
     private final InternalRequests requests;
     private final DataService data;
@@ -70,6 +82,62 @@ public final class SharedWriter {
             from.loop().execute(() -> appends(from).add(pending, true));
         }
         return pending.result();
+    }
+
+    /** Like {@link #append(Sender, Append)}, but waits briefly if a transaction holds the key, as an atomic append does for milliseconds. */
+    public CompletableFuture<WriteResult> appendWhenUnlocked(Sender from, Append append) {
+        return append.dependsOnKeys() ? appendWhenUnlocked(from, append, FIRST_LOCK_WAIT_MS) : append(from, append);
+    }
+
+    private CompletableFuture<WriteResult> appendWhenUnlocked(Sender from, Append append, long waitMs) {
+        return append(from, append)
+                .thenCompose(result -> result.error() != KeyCondition.UNDECIDED || waitMs > MAX_LOCK_WAIT_MS
+                        ? CompletableFuture.completedFuture(result)
+                        : pause(from, waitMs).thenCompose(paused -> appendWhenUnlocked(from, append, 2 * waitMs)));
+    }
+
+    static CompletableFuture<Void> pause(Sender from, long ms) {
+        CompletableFuture<Void> elapsed = new CompletableFuture<>();
+        var unused = from.loop().schedule(() -> elapsed.complete(null), ms, TimeUnit.MILLISECONDS);
+        return elapsed;
+    }
+
+    /**
+     * Appends to several keys atomically. Must be called on the sender's loop. Fails with the exception of a Kafka error. Only a
+     * timeout leaves the outcome unknown.
+     *
+     * @param id makes a repeated call return the first result
+     * @param reader reads the keys that no written partition can check
+     */
+    public CompletableFuture<KeysAppended> append(
+            Sender from,
+            List<KeyWrite> keys,
+            Optional<CommandId> id,
+            Function<KeyQuery, CompletableFuture<KeyResult>> reader) {
+        return new AtomicAppend(this, from, keys, id, reader).run();
+    }
+
+    /** Returns the result of an earlier attempt of the other overload, if any has stored the records. Must be called on the sender's loop. */
+    public CompletableFuture<Optional<KeysAppended>> find(Sender from, List<KeyWrite> keys, CommandId id) {
+        return new CommandSearch(this, from, keys, id).find();
+    }
+
+    /** Sends a command's batch, which needs no lane. With an epoch, it belongs to the command's transaction. */
+    CompletableFuture<WriteResult> append(Sender from, Append append, CommandId id, OptionalInt epoch) {
+        ByteBuffer batch = append.change()
+                .batch(id.producerId(), (short) epoch.orElse(0), id.digest(), epoch.isPresent(), append.records());
+        Optional<String> transactionalId = epoch.isPresent() ? Optional.of(id.transactionalId()) : Optional.empty();
+        return data.append(from, List.of(append.toWrite(batch, transactionalId)))
+                .thenApply(results -> results.get(0));
+    }
+
+    /** Returns the transaction of a command, which has not begun. */
+    CommandTransaction transaction(Sender from, CommandId id) {
+        return new CommandTransaction(
+                requests,
+                from,
+                id,
+                images.get().topic(Topic.TRANSACTION_STATE_TOPIC_NAME).isPresent());
     }
 
     /** Creates a topic with one partition. Returns true once this broker's metadata has it, or false if it already exists. */

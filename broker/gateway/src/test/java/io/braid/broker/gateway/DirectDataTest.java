@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
 import io.braid.protocol.keys.KeyVersion;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
@@ -27,7 +29,15 @@ class DirectDataTest {
     })
     void retryReportsNoRejectionIfTheFirstAttemptMayBeStored(
             boolean conditional, Errors first, Errors retry, boolean hasVersion, Errors expected) {
-        var write = new Write(null, 0, null, OptionalLong.empty(), -1, VERSION.filter(any -> conditional));
+        var write = new Write(
+                null,
+                0,
+                null,
+                OptionalLong.empty(),
+                -1,
+                VERSION.filter(any -> conditional),
+                List.of(),
+                Optional.empty());
         var result = new WriteResult(
                 retry,
                 null,
@@ -38,7 +48,9 @@ class DirectDataTest {
                 -1,
                 OptionalLong.empty(),
                 VERSION.filter(any -> hasVersion),
-                Optional.empty());
+                Optional.empty(),
+                Map.of(),
+                OptionalLong.empty());
 
         assertThat(DirectData.afterRetry(write, first, result).error()).isEqualTo(expected);
     }

@@ -26,7 +26,8 @@ final class HttpCases {
     private static final String RECORDS = "/v1/topics/{topic}/records";
     private static final Duration SHORT_WAIT = Duration.ofMillis(100);
 
-    private static final Pattern DATA_ROUTE = Pattern.compile(".*/(records|keys|history|latest|receive|acknowledge).*");
+    private static final Pattern DATA_ROUTE =
+            Pattern.compile(".*/(append|records|keys|history|latest|receive|acknowledge).*");
     private static final Pattern NEXT_OFFSET = Pattern.compile("stream-next-offset: (\\S+)");
 
     private record Operation(String method, String route) {}

@@ -158,7 +158,8 @@ public final class TokenVerifier {
                                 && token.signerIsCurrent().getAsBoolean()),
                 new Principal(
                         "Subject", TokenScope.string(token.claims(), "sub").orElse(token.user())),
-                Optional.ofNullable((Map<?, ?>) limits).map(claims -> TokenScope.of(claims, List.of())));
+                Optional.ofNullable((Map<?, ?>) limits).map(claims -> TokenScope.of(claims, List.of())),
+                TokenScope.string(token.claims(), "sub"));
     }
 
     private long expiryMs(Map<String, ?> claims) {
@@ -186,7 +187,8 @@ public final class TokenVerifier {
         return new StreamToken(
                 new Identity(issuer.user(), () -> wallMs.getAsLong() < expiryMs && isCurrent(issuer.key())),
                 new Principal("Holder", issuer.key().id() + " " + holder),
-                Optional.of(scope));
+                Optional.of(scope),
+                TokenScope.string(claims, "sub"));
     }
 
     private boolean isCurrent(IssuerKey key) {

@@ -2,6 +2,7 @@ package io.braid.broker.move;
 
 import io.braid.broker.peer.MoveRequest.Sequences;
 import io.braid.log.table.ProducerTable;
+import io.braid.protocol.records.CommandId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -23,7 +24,10 @@ final class FirstSequences {
         }
         PriorityQueue<Integer> newest = new PriorityQueue<>(Comparator.comparingLong(producers::lastOffset));
         producers.forEachCached(partitionRow, row -> {
-            if (producers.lastSequence(row) >= 0 && newest.add(row) && newest.size() > MAX_PRODUCERS) {
+            if (producers.lastSequence(row) >= 0
+                    && !CommandId.isCommand(producers.producerId(row))
+                    && newest.add(row)
+                    && newest.size() > MAX_PRODUCERS) {
                 newest.remove();
             }
         });

@@ -5,6 +5,7 @@ import io.braid.broker.shard.replica.ShardReplica;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -16,7 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  *     completes when the batches are appended, and flushed if their topics require it
  * @param deadlineMs the {@link NodeRuntime#steadyMs} time at which the task fails with REQUEST_TIMED_OUT
  * @param writer the producer of the transactional batches, if there are any
- * @param keyLookup present if the task is a single batch with acks=all and a condition on its key
+ * @param keyLookup present if the task is a single batch with acks=all and conditions on keys
  * @param onDone called once when every batch has a result, on the shard thread or the submitting thread
  */
 public record AppendTask(
@@ -24,7 +25,7 @@ public record AppendTask(
         boolean waitForCommit,
         long deadlineMs,
         Optional<TransactionalWriter> writer,
-        Optional<KeyedAppend.Lookup> keyLookup,
+        Optional<Function<byte[], KeyedAppend.Lookup>> keyLookup,
         Runnable onDone) {
     /** An {@code onDone} that only responds to a client, so that any event loop may run it in place of the shard thread. */
     public interface Response extends Runnable {}

@@ -2,18 +2,20 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.replica.KeyCheck;
 import io.braid.broker.shard.replica.PartitionAppend;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Takes one batch with a {@link KeyCheck} through its shard. It watches the key, waits until any earlier record of the key is
- * committed, looks up the last one, and submits the batch. If the key was written meanwhile, it starts again. All of this
+ * Takes one batch with {@link KeyCheck}s through its shard. It watches the keys, waits until their earlier records are
+ * committed, looks up the last one of each, and submits the batch. If a key was written meanwhile, it starts again. All of this
  * usually happens in one step, because only a lookup that needs the disk moves to another thread. Other appends continue
  * throughout. Owned by the shard thread.
  */
 public final class KeyedAppend extends ShardComponent implements AppendTask.Response {
-    /** Finds the last committed record of the batch's key. */
+    /** Finds the last committed record of a key. */
     @FunctionalInterface
     public interface Lookup {
         /** Returns the result if it needs no wait. Otherwise reports it once to {@code later}, from any thread. */
@@ -22,15 +24,14 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
 
     private final AppendTask task;
     private final PartitionAppend append;
-    private final KeyCheck check;
-    private final Lookup lookup;
+    private final Function<byte[], Lookup> lookups;
+    private boolean repeated;
 
-    private KeyedAppend(ShardHost host, AppendTask task, Lookup lookup) {
+    private KeyedAppend(ShardHost host, AppendTask task, Function<byte[], Lookup> lookups) {
         super(host);
         this.task = task;
         this.append = task.appends().get(0);
-        this.check = append.condition(KeyCheck.class);
-        this.lookup = lookup;
+        this.lookups = lookups;
     }
 
     /** Returns the stage of these appends. It has no queue, because each append waits for a commit or for its lookup. */
@@ -47,8 +48,8 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
     private void start(long nowMs) {
         if (host.leaderEpoch() < 0) {
             reject(Errors.NOT_LEADER_OR_FOLLOWER, null);
-        } else if (replica.watchKey(append, cachedRow(append.topicId(), append.partition()))) {
-            lookup.start(host.reads(), this::submitLater).ifPresent(found -> submit(found, nowMs));
+        } else if (replica.watchKeys(append, cachedRow(append.topicId(), append.partition()))) {
+            continueAt(0, nowMs);
         } else {
             host.appends().whenCommitted(replica.nextLsn(), task.deadlineMs(), this::onCommitted);
         }
@@ -57,23 +58,49 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
     private void onCommitted(Errors waitError) {
         if (waitError != Errors.NONE) {
             reject(waitError, null);
-        } else {
-            lookup.start(host.reads(), this::submitLater).ifPresent(this::submitLater);
+        } else if (lookUpFrom(0)) {
+            host.submit(this::submit);
         }
     }
 
-    private void submitLater(KeyCheck.Found found) {
-        host.submit(nowMs -> submit(found, nowMs));
+    private void continueAt(int first, long nowMs) {
+        if (host.leaderEpoch() < 0 || lookUpFrom(first)) {
+            submit(nowMs);
+        }
     }
 
-    private void submit(KeyCheck.Found found, long nowMs) {
+    /** Returns false if a lookup has moved to another thread, after which the others follow. */
+    private boolean lookUpFrom(int first) {
+        List<KeyCheck> checks = append.keyChecks();
+        for (int i = first; i < checks.size(); i++) {
+            KeyCheck check = checks.get(i);
+            int next = i + 1;
+            Optional<KeyCheck.Found> found = lookups.apply(check.key())
+                    .start(
+                            host.reads(),
+                            later -> host.submit(nowMs -> {
+                                check.onFound(later);
+                                continueAt(next, nowMs);
+                            }));
+            if (found.isEmpty()) {
+                return false;
+            }
+            check.onFound(found.get());
+        }
+        return true;
+    }
+
+    private void submit(long nowMs) {
         if (host.leaderEpoch() < 0) {
             reject(Errors.NOT_LEADER_OR_FOLLOWER, null);
-        } else if (append.awaitsKey() && nowMs >= task.deadlineMs()) {
+        } else if (repeated && nowMs >= task.deadlineMs()) {
             reject(Errors.REQUEST_TIMED_OUT, "the key was written during every check of its version; retry");
         } else {
-            check.onFound(found);
-            host.appends().add(new AppendTask(task.appends(), true, task.deadlineMs(), this), nowMs);
+            host.appends()
+                    .add(
+                            new AppendTask(
+                                    task.appends(), true, task.deadlineMs(), task.writer(), Optional.empty(), this),
+                            nowMs);
         }
     }
 
@@ -81,6 +108,7 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
     @Override
     public void run() {
         if (append.awaitsKey()) {
+            repeated = true;
             host.submit(this::start);
         } else {
             finish();
@@ -93,7 +121,7 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
     }
 
     private void finish() {
-        check.release();
+        append.keyChecks().forEach(KeyCheck::release);
         task.onDone().run();
     }
 }

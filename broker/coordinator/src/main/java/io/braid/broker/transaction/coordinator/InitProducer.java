@@ -2,6 +2,8 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.coordinator.ReplyingRequest;
+import io.braid.protocol.records.CommandId;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -27,6 +29,9 @@ record InitProducer(
         implements TransactionRequest, ReplyingRequest<ProducerIdentity> {
     static final long NOT_REQUESTED = -2;
 
+    /** A prime below the last epoch, so that the leader epoch in a stamp's high bits also counts. */
+    private static final int COMMAND_EPOCHS = 32_749;
+
     InitProducer {
         Objects.requireNonNull(key);
         Objects.requireNonNull(expected);
@@ -40,7 +45,10 @@ record InitProducer(
             return;
         }
         Optional<TransactionState> known = context.state(key);
-        if (known.isEmpty()) {
+        if (CommandId.isCommand(key)
+                && known.filter(state -> state.status().isActive()).isEmpty()) {
+            startCommand(context, known);
+        } else if (known.isEmpty()) {
             TransactionState created = TransactionState.created(freshId, timeoutMs, context.nowMs());
             if (!context.admits(key, user, created)) {
                 context.fail(reply, Errors.POLICY_VIOLATION);
@@ -55,6 +63,20 @@ record InitProducer(
             abort(context, known.get());
         } else {
             renew(context, known.get());
+        }
+    }
+
+    /** The state of an earlier attempt may be gone, so only a new stamp can give an epoch that fences its late requests. */
+    private void startCommand(TransactionContext context, Optional<TransactionState> known) {
+        long producerId = CommandId.producerOf(key);
+        TransactionState state = TransactionState.created(producerId, CommandId.TRANSACTION_TIMEOUT_MS, context.nowMs())
+                .withProducer(producerId, TransactionState.NO_PRODUCER, (short)
+                        Math.floorMod(context.newStamp(), COMMAND_EPOCHS))
+                .withDeferred(known.map(TransactionState::deferred).orElse(List.of()));
+        if (context.admits(key, user, state)) {
+            assign(context, state);
+        } else {
+            context.fail(reply, Errors.POLICY_VIOLATION);
         }
     }
 

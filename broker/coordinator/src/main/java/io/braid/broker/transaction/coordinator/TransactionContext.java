@@ -32,6 +32,10 @@ final class TransactionContext extends DecisionBuilder<TransactionRecord, Transa
         return state(transactionalId).filter(state -> !state.predatesRestore(image()));
     }
 
+    long newStamp() {
+        return core.newStamp();
+    }
+
     /** Returns the stamp of the open or completing transaction. */
     long stamp(String transactionalId) {
         return core.open(transactionalId).stamp();

@@ -11,6 +11,7 @@ import io.braid.broker.transaction.Participant;
 import io.braid.broker.transaction.TransactionEnd;
 import io.braid.broker.transaction.coordinator.Effects.MarkerRequest;
 import io.braid.image.ClusterImage;
+import io.braid.protocol.records.CommandId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,10 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
 
     TransactionConfig config() {
         return config;
+    }
+
+    long newStamp() {
+        return stamps.getAsLong();
     }
 
     Effects effects() {
@@ -117,6 +122,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         TransactionContext context = newContext(image, nowMs);
         for (String id : deadlines.due(context.nowMs())) {
             onDeadline(context, id);
+            removeIfCommandExpired(context, id);
             reschedule(id);
         }
         expiry.poll(context.nowMs(), states::keys, id -> removeIfExpired(context, id));
@@ -129,12 +135,25 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     private void removeIfExpired(TransactionContext context, String id) {
-        states.get(id)
-                .filter(state -> state.status() != TransactionStatus.ONGOING
-                        && !state.status().isEnding())
-                .filter(state ->
-                        state.deferred().isEmpty() && context.nowMs() - state.updatedMs() >= config.idExpirationMs())
-                .ifPresent(state -> context.remove(id));
+        states.get(id).filter(state -> expiresAtMs(state) <= context.nowMs()).ifPresent(state -> context.remove(id));
+    }
+
+    /** A command's partitions remember its outcome, so its id is needed only until the transaction has completed. */
+    private long expiresAtMs(TransactionState state) {
+        if (state.status().isActive() || !state.deferred().isEmpty()) {
+            return DeadlineHeap.NEVER;
+        }
+        if (CommandId.isCommand(state.producerId())) {
+            return state.status() == TransactionStatus.EMPTY ? state.updatedMs() + state.timeoutMs() : 0;
+        }
+        return state.updatedMs() + Math.min(config.idExpirationMs(), DeadlineHeap.NEVER - state.updatedMs());
+    }
+
+    private void removeIfCommandExpired(TransactionContext context, String id) {
+        if (CommandId.isCommand(id)) {
+            deadlines.cancel(id);
+            removeIfExpired(context, id);
+        }
     }
 
     private void onDeadline(TransactionContext context, String id) {
@@ -224,10 +243,15 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         }
     }
 
-    /** Returns whether a commit is as durable as its records only once the participants have stored their markers. */
+    /**
+     * Returns whether the response to a commit waits for the markers. Either the commit is only then as durable as its records,
+     * or it belongs to a command, whose client may load the keys next.
+     */
     boolean awaitsMarkers(TransactionState state, ClusterImage image) {
         return state.status() == TransactionStatus.PREPARE_COMMIT
-                && state.participants().toList().stream().anyMatch(participant -> stricter.test(image, participant));
+                && (CommandId.isCommand(state.producerId())
+                        || state.participants().toList().stream()
+                                .anyMatch(participant -> stricter.test(image, participant)));
     }
 
     /** Completes the transaction without these shards, so that a leaderless shard does not block the id. */
@@ -259,6 +283,7 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
         if (over != null) {
             over.takeWaiting().forEach(request -> request.decide(context));
         }
+        removeIfCommandExpired(context, id);
     }
 
     /** Returns the transient state of the id's transaction, creating it if necessary. */
@@ -278,6 +303,9 @@ final class TransactionCore implements CoordinatorCore<TransactionRecord, Transa
     }
 
     private void reschedule(String id) {
+        states.get(id)
+                .filter(state -> CommandId.isCommand(state.producerId()))
+                .ifPresent(state -> deadlines.schedule(id, expiresAtMs(state)));
         states.get(id)
                 .filter(state -> state.status() == TransactionStatus.ONGOING)
                 .ifPresent(state -> deadlines.schedule(id, timeoutAtMs(id, state)));

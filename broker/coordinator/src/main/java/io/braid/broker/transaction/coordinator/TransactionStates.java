@@ -68,7 +68,7 @@ final class TransactionStates implements CoordinatorState<TransactionRecord> {
     long oldestStartMs() {
         long oldest = Long.MAX_VALUE;
         for (TransactionState state : byId.values()) {
-            if (state.status() == TransactionStatus.ONGOING || state.status().isEnding()) {
+            if (state.status().isActive()) {
                 oldest = Math.min(oldest, state.startedMs());
             }
         }

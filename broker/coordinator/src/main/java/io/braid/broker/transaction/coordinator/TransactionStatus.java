@@ -33,6 +33,11 @@ public enum TransactionStatus {
         return this == PREPARE_COMMIT || this == PREPARE_ABORT;
     }
 
+    /** Returns whether a transaction is open or completing. */
+    boolean isActive() {
+        return this == ONGOING || isEnding();
+    }
+
     /** Returns whether the decided outcome is a commit. */
     boolean commits() {
         return this == PREPARE_COMMIT || this == COMPLETE_COMMIT;

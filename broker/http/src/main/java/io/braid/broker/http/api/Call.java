@@ -58,6 +58,11 @@ public record Call(
         return Long.parseLong(text);
     }
 
+    /** Returns this call as if its path named a topic. */
+    public Call withTopic(String topic) {
+        return new Call(request, Map.of("topic", topic), query, client, memory, content, longPoll);
+    }
+
     Call withContent(Supplier<CompletableFuture<ByteArrayInputStream>> body) {
         return new Call(request, path, query, client, memory, body, longPoll);
     }

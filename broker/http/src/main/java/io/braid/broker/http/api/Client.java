@@ -8,6 +8,7 @@ import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.reader.Fetched;
+import io.braid.broker.token.TokenScope;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.keys.ReadKeysRequest;
@@ -65,6 +66,8 @@ public final class Client implements RequestSender, AutoCloseable {
     private final AtomicInteger throttleMs = new AtomicInteger();
     private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
 
+    private volatile Optional<TokenScope> scope = Optional.empty();
+    private volatile String subject = "";
     private volatile LongConsumer scanMemory = bytes -> {};
 
     /** @param threads the executor that processes responses */
@@ -218,6 +221,24 @@ public final class Client implements RequestSender, AutoCloseable {
     /** Charges all later reads to the holder of a token too. */
     void readAs(HolderQuotas.Holder quotas) {
         holder = Optional.of(quotas);
+    }
+
+    void actFor(String tokenSubject) {
+        subject = tokenSubject;
+    }
+
+    /** Returns the subject of the request's token, or an empty string. */
+    public String subject() {
+        return subject;
+    }
+
+    void limitTo(TokenScope granted) {
+        scope = Optional.of(granted);
+    }
+
+    /** Rejects the holder of a token that does not cover a key in the body. */
+    public void requireScope(TokenScope.Operation operation, String topic, byte[] key) {
+        scope.ifPresent(granted -> TokenGuard.require(granted, operation, topic, Optional.of(key)));
     }
 
     /** Charges the batches of later scans when they arrive, before they wait for a thread. An {@link HttpError} fails the scan. */

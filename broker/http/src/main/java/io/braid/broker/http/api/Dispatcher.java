@@ -161,6 +161,7 @@ public final class Dispatcher implements AutoCloseable {
                 String path = forRegistry ? request.path().replaceFirst("/$", "") : request.path();
                 Router.Match match = router.find(request.method(), path);
                 Route route = match.route();
+                route.checkIdempotency(request);
                 Query query = forRegistry || Route.isDurableStream(path)
                         ? Query.parseLeniently(request.query())
                         : Query.parse(request.query(), route.parameters());

@@ -17,12 +17,15 @@ public record Permission(Operation operation, Target target) {
         /** The path variable {@code group}, and the topics of the body's {@code positions}. */
         GROUP_AND_POSITIONS,
         /** The path variable {@code group}, and the field {@code topic} of the body. */
-        GROUP_AND_TOPIC
+        GROUP_AND_TOPIC,
+        /** The topics and keys in the body, which the route passes to {@link Client#requireScope}. */
+        KEYS_IN_BODY
     }
 
     public static final Permission READ_TOPIC = new Permission(Operation.READ, Target.TOPIC);
     public static final Permission READ_FILTERED_TOPIC = new Permission(Operation.READ, Target.FILTERED_TOPIC);
     public static final Permission WRITE_TOPIC = new Permission(Operation.WRITE, Target.TOPIC);
+    public static final Permission APPEND = new Permission(Operation.WRITE, Target.KEYS_IN_BODY);
     public static final Permission RECEIVE = new Permission(Operation.READ, Target.GROUP_AND_TOPIC);
     public static final Permission WAIT = new Permission(Operation.READ, Target.GROUP_AND_POSITIONS);
     public static final Permission ACKNOWLEDGE = new Permission(Operation.READ, Target.GROUP);

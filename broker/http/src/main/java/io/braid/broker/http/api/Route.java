@@ -1,5 +1,6 @@
 package io.braid.broker.http.api;
 
+import io.braid.broker.http.Request;
 import io.braid.broker.http.Response;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
  * @param onLoop selects the requests whose handler starts on the listener's event loop, which saves two thread switches. Such a handler must move
  *     any work that is not small and bounded to the executor of its {@link Client}
  * @param permission the scope that a token needs; without one, the route is closed to tokens
+ * @param idempotent whether the route honors {@code Idempotency-Key}; every other write rejects that header
  */
 public record Route(
         String method,
@@ -21,7 +23,10 @@ public record Route(
         Set<String> parameters,
         Handler handler,
         Predicate<Query> onLoop,
-        Optional<Permission> permission) {
+        Optional<Permission> permission,
+        boolean idempotent) {
+
+    public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     /** Handles the requests of a route. */
     @FunctionalInterface
@@ -42,16 +47,31 @@ public record Route(
     }
 
     public Route(String method, String template, Set<String> parameters, Handler handler, Predicate<Query> onLoop) {
-        this(method, template, parameters, handler, onLoop, Optional.empty());
+        this(method, template, parameters, handler, onLoop, Optional.empty(), false);
     }
 
     /** Opens the route to the tokens that have a permission. */
     public Route needs(Permission scope) {
-        return new Route(method, template, parameters, handler, onLoop, Optional.of(scope));
+        return new Route(method, template, parameters, handler, onLoop, Optional.of(scope), idempotent);
+    }
+
+    public Route withIdempotency() {
+        return new Route(method, template, parameters, handler, onLoop, permission, true);
+    }
+
+    /** Rejects an {@code Idempotency-Key} that the route would ignore, because its sender would consider a retry safe. */
+    void checkIdempotency(Request request) {
+        if (!idempotent
+                && !method.equals("GET")
+                && !readsByPost()
+                && request.header(IDEMPOTENCY_KEY).isPresent()) {
+            throw HttpError.invalid(method + " " + template + " does not support " + IDEMPOTENCY_KEY
+                    + "; remove the header, or append with POST /v1/append");
+        }
     }
 
     public Route withHandler(Handler other) {
-        return new Route(method, template, parameters, other, onLoop, permission);
+        return new Route(method, template, parameters, other, onLoop, permission, idempotent);
     }
 
     /** Returns whether the route uses POST to read records. */

@@ -57,6 +57,11 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
             case TOPIC, STREAM -> require(scope, operation, topic, call.key());
             case FILTERED_TOPIC -> require(scope, operation, topic, filterKey(call));
             case GROUP -> requireGroup(scope, call);
+            case KEYS_IN_BODY -> {
+                checkParameters(scope, call.query());
+                call.client().limitTo(scope);
+                return route.handler().handle(metered(call, holder));
+            }
             case GROUP_AND_TOPIC -> {
                 reject(holder.checkRead());
                 return inGroup(
@@ -80,10 +85,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
             // A key that ends with an asterisk must not select a prefix.
             return route.handler().handle(scope.limitsKeys() ? call.withFlag(EXACT_KEY) : call);
         }
-        Call write = call.withContent(() -> call.content().get().thenApply(body -> {
-            reject(holder.tryWrite(body.available()));
-            return body;
-        }));
+        Call write = metered(call, holder);
         if (isStream && operation == Operation.WRITE) {
             return route.handler().handle(write);
         }
@@ -96,6 +98,13 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
                     return route.handler().handle(write);
                 })
                 : cluster.withTopic(call, existing -> route.handler().handle(write));
+    }
+
+    private static Call metered(Call call, HolderQuotas.Holder holder) {
+        return call.withContent(() -> call.content().get().thenApply(body -> {
+            reject(holder.tryWrite(body.available()));
+            return body;
+        }));
     }
 
     /** Completes on the event loop if the caller runs there, but does not read the disk there. */
@@ -121,7 +130,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
     }
 
     /** @param key the only key that the request can reach, or empty if it can reach all */
-    private static void require(TokenScope scope, Operation operation, String topic, Optional<byte[]> key) {
+    static void require(TokenScope scope, Operation operation, String topic, Optional<byte[]> key) {
         if (!scope.operations().contains(operation)) {
             throw denied("the operation " + operation);
         }

@@ -3,9 +3,8 @@ package io.braid.broker.http.record;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.writer.Append;
-import io.braid.image.CreationStamps;
+import io.braid.broker.writer.CommandSearch;
 import io.braid.image.TopicImage;
-import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.stream.NamedProducer;
 import io.braid.protocol.stream.StreamChange;
@@ -14,7 +13,6 @@ import io.braid.protocol.stream.StreamStatus.Outcome;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,7 +59,7 @@ final class EarlierAttempt {
         this.origin = origin;
         this.producer = origin.producer().orElseThrow();
         this.topic = topic;
-        for (KeyPlacement placement : placements(topic)) {
+        for (KeyPlacement placement : CommandSearch.placements(topic)) {
             int count = placement.partitionCount();
             int withoutKey = Math.floorMod(producer.id(), count);
             Layout layout = new Layout(
@@ -75,22 +73,6 @@ final class EarlierAttempt {
                 layouts.add(layout);
             }
         }
-    }
-
-    /** Returns the current placement, and then those that the topic may have had. */
-    private static Set<KeyPlacement> placements(TopicImage topic) {
-        KeyPlacement current = topic.keyPlacement();
-        Set<KeyPlacement> all = new LinkedHashSet<>(List.of(current));
-        List<KeyPartitioner> partitioners = current.epoch() > 0
-                ? List.of(KeyPartitioner.values())
-                : List.of(current.partitioner(), KeyPartitioner.NONE);
-        if (current.epoch() > 0) {
-            partitioners.forEach(each -> all.add(new KeyPlacement(each, current.partitionCount(), current.epoch())));
-        }
-        for (int count : CreationStamps.earlierCounts(topic)) {
-            partitioners.forEach(each -> all.add(new KeyPlacement(each, count, 0)));
-        }
-        return all;
     }
 
     /** Returns whether the partitions of a retry might not recognize it. */

@@ -32,14 +32,30 @@ record KeyAppend(
         byte[] key,
         Preconditions conditions,
         boolean checksExistence,
-        Function<Optional<KeyVersion>, RecordWriting> writing) {
+        Function<Optional<KeyVersion>, Writing> writing) {
     private static final int MAX_ATTEMPTS = 20;
+
+    /** An append that is ready to be sent. */
+    interface Writing {
+        CompletableFuture<Response> write();
+
+        /** Reports a duplicate instead of a failed precondition, because the retry of a stored write conflicts with that write. */
+        CompletableFuture<Response> unlessStored(CompletableFuture<Response> conditional);
+    }
 
     /** @param indexed whether the topic has {@code key.index} */
     CompletableFuture<Response> write(boolean indexed) {
         if (conditions.isEmpty()) {
             return writing.apply(Optional.empty()).write();
         }
+        requireVersions(topic, indexed);
+        Optional<KeyVersion> only = onlyVersion();
+        Writing direct = writing.apply(only);
+        return direct.unlessStored(only.isPresent() ? direct.write() : attempt(MAX_ATTEMPTS));
+    }
+
+    /** Rejects a condition on a key of a topic whose keys have no version. */
+    static void requireVersions(TopicImage topic, boolean indexed) {
         if (!indexed) {
             throw HttpError.of(
                     Errors.INVALID_CONFIG,
@@ -53,9 +69,6 @@ record KeyAppend(
                             + KeyPartitioner.CONFIG + ", so its keys have no version; set " + KeyPartitioner.CONFIG
                             + " to the partitioner of your producers, such as murmur2");
         }
-        Optional<KeyVersion> only = onlyVersion();
-        RecordWriting direct = writing.apply(only);
-        return direct.unlessStored(only.isPresent() ? direct.write() : attempt(MAX_ATTEMPTS));
     }
 
     /** Returns the only version that satisfies the preconditions, if the headers determine it. */

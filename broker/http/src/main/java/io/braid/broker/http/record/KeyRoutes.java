@@ -8,21 +8,26 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.limit.ConcurrencyLimiter;
+import io.braid.protocol.records.CommandId;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -48,9 +53,12 @@ record KeyRoutes(
                 new Route("POST", TOPIC + "/history", history, this::historyOfBody).needs(Permission.READ_TOPIC),
                 new Route("POST", TOPIC + "/latest", READ, this::latest).needs(Permission.READ_TOPIC),
                 new Route("POST", TOPIC + "/keys/{key}", RecordEncoder.PARAMETERS, this::append, query -> true)
-                        .needs(Permission.WRITE_TOPIC),
+                        .needs(Permission.WRITE_TOPIC)
+                        .withIdempotency(),
                 new Route("POST", TOPIC + "/keys", RecordEncoder.PARAMETERS, this::append, query -> true)
-                        .needs(Permission.WRITE_TOPIC));
+                        .needs(Permission.WRITE_TOPIC)
+                        .withIdempotency(),
+                new AppendRoute(cluster, schemas, bodies, writer).route());
     }
 
     private CompletableFuture<Response> historyOfPath(Call call) {
@@ -98,7 +106,8 @@ record KeyRoutes(
 
     private CompletableFuture<Response> append(Call call) {
         cluster.authorize(call, AclOperation.WRITE, call.path("topic"));
-        return bodies.parse(call, (body, encoder) -> withOneKey(call, body, encoder), NewRecord::heldBytes)
+        Optional<IdempotencyKey> id = IdempotencyKey.of(call, cluster);
+        return bodies.parse(call, (body, encoder) -> withOneKey(call, body, encoder, id), NewRecord::heldBytes)
                 .thenCompose(records -> {
                     TopicImage topic = cluster.topic(call);
                     return new KeyAppend(
@@ -107,15 +116,41 @@ record KeyRoutes(
                                     keyOf(records.get(0)),
                                     call.preconditions(),
                                     cluster.image().metadataVersion() >= MetadataVersion.ANY_KEY_RECORD,
-                                    version -> RecordWriting.ofKey(
-                                            RecordWriting.Origin.of(call, writer), topic, records, version))
+                                    id.isPresent()
+                                            ? command(call, topic, records, id.get())
+                                            : version -> RecordWriting.ofKey(
+                                                    RecordWriting.Origin.of(call, writer), topic, records, version))
                             .write(cluster.hasKeyIndex(topic));
                 });
     }
 
+    private Function<Optional<KeyVersion>, KeyAppend.Writing> command(
+            Call call, TopicImage topic, List<NewRecord> records, IdempotencyKey id) {
+        byte[] key = keyOf(records.get(0));
+        OptionalInt partition = records.get(0).partition();
+        if (records.stream().anyMatch(one -> !one.partition().equals(partition))) {
+            throw HttpError.invalid("the records of a key name different partitions; omit partition");
+        }
+        partition.ifPresent(named -> Cluster.checkPartition(named, topic));
+        id.addKey(topic.name(), key, records.size());
+        Optional<CommandId> command = Optional.of(id.finish());
+        List<SimpleRecord> given = records.stream().map(NewRecord::record).toList();
+        return version -> new AtomicWriting(
+                call,
+                writer,
+                List.of(new KeyWrite(
+                        topic, cluster.hasKeyIndex(topic), key, partition, version, Optional.empty(), given)),
+                command,
+                id.hasTimestamps());
+    }
+
     /** Parses the records, and gives those without a key the key in the path. */
-    private static List<NewRecord> withOneKey(Call call, InputStream body, RecordEncoder encoder) {
-        List<NewRecord> given = RecordParser.parse(body, call.client().runtime().wallMs(), encoder::encode);
+    private static List<NewRecord> withOneKey(
+            Call call, InputStream body, RecordEncoder encoder, Optional<IdempotencyKey> id) {
+        List<NewRecord> given = RecordParser.parse(
+                body,
+                call.client().runtime().wallMs(),
+                id.isPresent() ? id.get().observe(encoder::encode) : encoder::encode);
         byte[] key = call.key()
                 .map(bytes -> encoder.encode(RecordPart.KEY, bytes, List.of(), ""))
                 .orElseGet(() -> keyOf(given.get(0)));
@@ -130,10 +165,7 @@ record KeyRoutes(
                         + (call.key().isPresent() ? "the path" : "record 0")
                         + "; to write several keys, post to /v1/topics/" + call.path("topic") + "/records");
             }
-            SimpleRecord record = one.record();
-            records.add(new NewRecord(
-                    one.partition(),
-                    new SimpleRecord(record.timestamp(), ByteBuffer.wrap(key), record.value(), record.headers())));
+            records.add(one.withKey(key));
         }
         return records;
     }

@@ -1,8 +1,8 @@
 package io.braid.broker.http.record;
 
 import io.braid.protocol.keys.KeyPlacement;
+import java.nio.ByteBuffer;
 import java.util.OptionalInt;
-import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -15,6 +15,12 @@ import org.apache.kafka.common.utils.Utils;
 record NewRecord(OptionalInt partition, SimpleRecord record) {
     /** The estimated overhead of a record or header in a batch. */
     private static final int OVERHEAD = 32;
+
+    NewRecord withKey(byte[] key) {
+        return new NewRecord(
+                partition,
+                new SimpleRecord(record.timestamp(), ByteBuffer.wrap(key), record.value(), record.headers()));
+    }
 
     /** Estimates the heap that the record and its part of the response need. */
     long heldBytes() {
@@ -36,9 +42,6 @@ record NewRecord(OptionalInt partition, SimpleRecord record) {
         if (partition.isPresent() || record.key() == null) {
             return partition.orElse(withoutKey);
         }
-        byte[] key = Utils.toArray(record.key());
-        return placement.hasHomes()
-                ? placement.home(key)
-                : BuiltInPartitioner.partitionForKey(key, placement.partitionCount());
+        return placement.partitionOf(Utils.toArray(record.key()));
     }
 }

@@ -35,7 +35,8 @@ final class RecordBodies {
             Call call, BiFunction<InputStream, RecordEncoder, List<T>> parser, ToLongFunction<T> heldBytes) {
         return call.content()
                 .get()
-                .thenCompose(body -> isLight(call, body.available())
+                .thenCompose(body -> body.available() <= MAX_BYTES_ON_LOOP
+                                && isLight(call, schemas.cluster().image())
                         ? parse(call, body, parser, heldBytes)
                         : call.client().offLoop(() -> {
                             // Caches the topic, because the caller continues on the event loop if this task ends first.
@@ -44,10 +45,9 @@ final class RecordBodies {
                         }));
     }
 
-    private boolean isLight(Call call, int bodyBytes) {
-        ClusterImage image = schemas.cluster().image();
-        return bodyBytes <= MAX_BYTES_ON_LOOP
-                && (!image.hasTopicFiles() || image.isTopicInMemory(call.path("topic")))
+    /** Returns whether the topic of a call is in memory, and needs no schema. */
+    static boolean isLight(Call call, ClusterImage image) {
+        return (!image.hasTopicFiles() || image.isTopicInMemory(call.path("topic")))
                 && !RecordEncoder.encodes(call, image, RecordPart.KEY)
                 && !RecordEncoder.encodes(call, image, RecordPart.VALUE);
     }
@@ -57,17 +57,28 @@ final class RecordBodies {
             ByteArrayInputStream body,
             BiFunction<InputStream, RecordEncoder, List<T>> parser,
             ToLongFunction<T> heldBytes) {
-        return RecordEncoder.of(call, schemas).thenCompose(encoder -> {
-            Supplier<CompletableFuture<List<T>>> parsing = () -> {
-                List<T> elements = parser.apply(body, encoder);
-                long bytes = 0;
-                for (T element : elements) {
-                    bytes += heldBytes.applyAsLong(element);
-                }
-                call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
-                return CompletableFuture.completedFuture(elements);
-            };
-            return body.available() > LARGE_BODY_BYTES ? largeBodies.submit(call.holder(), parsing) : parsing.get();
-        });
+        return RecordEncoder.of(call, schemas)
+                .thenCompose(encoder -> parse(call, body, () -> parser.apply(body, encoder), heldBytes));
+    }
+
+    /** Like the other overload, for a body that has arrived. Only its size decides whether the parser leaves the event loop. */
+    <T> CompletableFuture<List<T>> parse(
+            Call call, ByteArrayInputStream body, Supplier<List<T>> parser, ToLongFunction<T> heldBytes) {
+        Supplier<CompletableFuture<List<T>>> parsing = () -> {
+            List<T> elements = parser.get();
+            long bytes = 0;
+            for (T element : elements) {
+                bytes += heldBytes.applyAsLong(element);
+            }
+            call.memory().resize(Math.min(bytes, HttpLimits.MAX_RESPONSE_BYTES)); // a larger lease might never fit
+            return CompletableFuture.completedFuture(elements);
+        };
+        if (body.available() <= MAX_BYTES_ON_LOOP) {
+            return parsing.get();
+        }
+        return call.client()
+                .offLoop(() -> body.available() > LARGE_BODY_BYTES
+                        ? largeBodies.submit(call.holder(), parsing)
+                        : parsing.get());
     }
 }

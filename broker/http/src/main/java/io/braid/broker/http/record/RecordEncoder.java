@@ -1,6 +1,7 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.config.RecordPart;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
@@ -38,8 +39,12 @@ final class RecordEncoder {
     private final Set<RecordPart> implicit = EnumSet.noneOf(RecordPart.class);
 
     private final Map<RecordPart, SchemaEncoder> encoders = new EnumMap<>(RecordPart.class);
-    private long encodedBytes;
-    private long spentNs;
+    private Cost cost = new Cost();
+
+    private static final class Cost {
+        long encodedBytes;
+        long spentNs;
+    }
 
     private RecordEncoder(Call call, RecordSchemas schemas) {
         this.call = call;
@@ -60,6 +65,17 @@ final class RecordEncoder {
                             (table, failure) -> resolve(call, schemas),
                             call.client().executor());
         }
+    }
+
+    /** Resolves the schemas of several topics. Their encoders share the limits of the request. */
+    static CompletableFuture<List<RecordEncoder>> of(Call call, List<String> topics, RecordSchemas schemas) {
+        return Futures.all(topics.stream()
+                        .map(topic -> of(call.withTopic(topic), schemas))
+                        .toList())
+                .thenApply(encoders -> {
+                    encoders.forEach(encoder -> encoder.cost = encoders.get(0).cost);
+                    return encoders;
+                });
     }
 
     /** Returns whether the request or its topic selects a schema for keys or for values. */
@@ -139,7 +155,7 @@ final class RecordEncoder {
             List<Integer> earlier =
                     implicit.contains(part) ? RecordSchemas.earlierIds(image, call.path("topic"), part) : List.of();
             for (int id : earlier) {
-                checkLimits(spentNs + call.client().runtime().nowNs() - startNs);
+                checkLimits(cost.spentNs + call.client().runtime().nowNs() - startNs);
                 try {
                     return new SchemaEncoder(id, schemas.registry().parsed().get(image.schemas(), id), Optional.empty())
                             .encode(json);
@@ -152,7 +168,7 @@ final class RecordEncoder {
     }
 
     private void checkLimits(long totalNs) {
-        if (encodedBytes > HttpLimits.MAX_BODY_BYTES || totalNs > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
+        if (cost.encodedBytes > HttpLimits.MAX_BODY_BYTES || totalNs > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
             throw HttpError.of(
                     Errors.MESSAGE_TOO_LARGE,
                     String.format(
@@ -174,9 +190,9 @@ final class RecordEncoder {
         long startNs = call.client().runtime().nowNs();
         try {
             byte[] encoded = encodeWithAnyVersion(part, json, startNs);
-            encodedBytes += encoded.length; // default values can make the result larger than the JSON
-            spentNs += call.client().runtime().nowNs() - startNs;
-            checkLimits(spentNs);
+            cost.encodedBytes += encoded.length; // default values can make the result larger than the JSON
+            cost.spentNs += call.client().runtime().nowNs() - startNs;
+            checkLimits(cost.spentNs);
             return encoded;
         } catch (SchemaException e) {
             throw HttpError.of(

@@ -8,6 +8,8 @@ import io.braid.broker.config.RecordPart;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.JsonInput;
 import io.braid.broker.http.api.Query;
+import io.braid.protocol.keys.KeyRequirement;
+import io.braid.protocol.keys.KeyVersion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,8 +22,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -35,18 +40,24 @@ public final class RecordParser {
 
     private static final byte[] BINARY_START = "{\"base64\":\"".getBytes(StandardCharsets.US_ASCII);
     private static final int MAX_TIME_CHARS = 64;
+    private static final int MAX_NAME_CHARS = 255;
 
     private final JsonParser parser;
     private final JsonText sent;
     private final long nowMs;
-    private final Encoder encoder;
+    private Encoder encoder;
     private int headerCount;
     private int lineCount;
+    private int recordCount;
     private boolean sawBinary; // whether the current field has base64 data
 
     /** Converts the keys and values that the body gives as strings or JSON. */
     interface Encoder {
         byte[] encode(RecordPart part, byte[] json, List<Header> headers, String path);
+
+        /** Receives each record as the client has sent it. */
+        default void onRecord(
+                byte[] key, byte[] value, List<Header> headers, OptionalInt partition, OptionalLong timestampMs) {}
     }
 
     private interface Step<T> {
@@ -159,23 +170,104 @@ public final class RecordParser {
         if (!"records".equals(parser.nextFieldName())) {
             return List.of(record(""));
         }
-        List<NewRecord> records = new ArrayList<>();
-        boolean isList = parser.nextToken() == JsonToken.START_ARRAY;
-        while (isList && parser.nextToken() != JsonToken.END_ARRAY && records.size() <= MAX_RECORDS) {
-            String where = "records[" + records.size() + "]";
-            if (!parser.isExpectedStartObjectToken()) {
-                throw HttpError.invalid(where + " must be an object with a value");
-            }
-            parser.nextToken();
-            records.add(record(where + "."));
-        }
-        if (records.isEmpty() || records.size() > MAX_RECORDS) {
-            throw HttpError.invalid("records must be an array of 1 to " + MAX_RECORDS + " records");
+        parser.nextToken();
+        List<NewRecord> records = records("records");
+        if (records.isEmpty()) {
+            throw invalidRecords("records");
         }
         if (parser.nextToken() != JsonToken.END_OBJECT) {
             throw HttpError.invalid("a body with records cannot also have " + parser.currentName());
         }
         return records;
+    }
+
+    private List<NewRecord> records(String fieldPath) throws IOException {
+        if (!parser.isExpectedStartArrayToken()) {
+            throw invalidRecords(fieldPath);
+        }
+        List<NewRecord> records = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            String where = fieldPath + "[" + records.size() + "]";
+            if (!parser.isExpectedStartObjectToken()) {
+                throw HttpError.invalid(where + " must be an object with a value");
+            }
+            parser.nextToken();
+            records.add(record(where + "."));
+            if (++recordCount > MAX_RECORDS) {
+                throw invalidRecords(fieldPath);
+            }
+        }
+        return records;
+    }
+
+    private static HttpError invalidRecords(String fieldPath) {
+        return HttpError.invalid(fieldPath + " must be an array of 1 to " + MAX_RECORDS + " records"
+                + (fieldPath.equals("records") ? "" : ", which is also the limit of the request"));
+    }
+
+    /**
+     * Parses a body whose only field is the array {@code appends}.
+     *
+     * @param encoders returns the encoder of an element, given its index
+     */
+    static List<AppendItem> parseAppends(InputStream body, long nowMs, IntFunction<Encoder> encoders) {
+        return read(body, nowMs, null, reader -> reader.onlyField("appends", ignored -> reader.appends(encoders)));
+    }
+
+    private List<AppendItem> appends(IntFunction<Encoder> encoders) throws IOException {
+        List<AppendItem> items = new ArrayList<>();
+        boolean isList = parser.isExpectedStartArrayToken();
+        while (isList && parser.nextToken() != JsonToken.END_ARRAY && items.size() <= KeyRequirement.MAX_KEYS) {
+            encoder = encoders.apply(items.size());
+            items.add(append("appends[" + items.size() + "]"));
+        }
+        if (items.isEmpty() || items.size() > KeyRequirement.MAX_KEYS) {
+            throw HttpError.invalid("appends must be an array of 1 to " + KeyRequirement.MAX_KEYS + " objects");
+        }
+        return items;
+    }
+
+    private AppendItem append(String where) throws IOException {
+        if (!parser.isExpectedStartObjectToken()) {
+            throw HttpError.invalid(where + " must be an object with a topic and a key");
+        }
+        String topic = null;
+        byte[] key = null;
+        Optional<KeyVersion> ifVersion = Optional.empty();
+        Optional<Boolean> ifExists = Optional.empty();
+        List<NewRecord> records = List.of();
+        Set<String> seen = new HashSet<>();
+        String path = where + ".";
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = enterField(seen, path);
+            boolean absent = parser.hasToken(JsonToken.VALUE_NULL);
+            switch (name) {
+                case "topic" -> topic = string(path + name);
+                case "key" -> key = key(path + name);
+                case "records" -> records = absent ? records : records(path + name);
+                // A load can lack a version, and its null must not turn into an unconditional append.
+                case "ifVersion" -> ifVersion = Optional.of(AppendItem.version(string(path + name), path + name));
+                case "ifExists" -> ifExists = Optional.of(flag(path + name));
+                default ->
+                    throw HttpError.invalid("unknown field " + path + name
+                            + "; an append has ifExists, ifVersion, key, records and topic");
+            }
+        }
+        return new AppendItem(topic, key, ifVersion, ifExists, records).checked(where);
+    }
+
+    private String string(String fieldPath) throws IOException {
+        if (!parser.hasToken(JsonToken.VALUE_STRING) || parser.getTextLength() > MAX_NAME_CHARS) {
+            throw HttpError.invalid(fieldPath + " must be a string of at most " + MAX_NAME_CHARS + " characters");
+        }
+        return parser.getText();
+    }
+
+    private boolean flag(String fieldPath) throws IOException {
+        if (!parser.currentToken().isBoolean()) {
+            throw HttpError.invalid(fieldPath + " must be true or false");
+        }
+        return parser.getBooleanValue();
     }
 
     /** Parses one record. The parser must be at the first token after the opening brace. */
@@ -185,7 +277,7 @@ public final class RecordParser {
         byte[] value = null;
         List<Header> headers = List.of();
         OptionalInt partition = OptionalInt.empty();
-        long timestampMs = nowMs;
+        OptionalLong timestampMs = OptionalLong.empty();
         Set<String> seen = new HashSet<>();
         for (; parser.hasToken(JsonToken.FIELD_NAME); parser.nextToken()) {
             String name = enterField(seen, path);
@@ -207,9 +299,11 @@ public final class RecordParser {
         if (!seen.contains("value")) {
             throw HttpError.invalid(path + "value is missing; use null to write a tombstone");
         }
+        encoder.onRecord(key, value, headers, partition, timestampMs);
         key = binary.contains("key") ? key : encoder.encode(RecordPart.KEY, key, headers, path);
         value = binary.contains("value") ? value : encoder.encode(RecordPart.VALUE, value, headers, path);
-        return new NewRecord(partition, new SimpleRecord(timestampMs, key, value, headers.toArray(Header[]::new)));
+        return new NewRecord(
+                partition, new SimpleRecord(timestampMs.orElse(nowMs), key, value, headers.toArray(Header[]::new)));
     }
 
     /** Moves from the name of a field to its value, and returns the name. */
@@ -234,9 +328,9 @@ public final class RecordParser {
         return OptionalInt.of(parser.getIntValue());
     }
 
-    private long timestamp(String fieldPath) throws IOException {
+    private OptionalLong timestamp(String fieldPath) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
-            return nowMs;
+            return OptionalLong.empty();
         }
         boolean plausible = (parser.hasToken(JsonToken.VALUE_STRING) || parser.isExpectedNumberIntToken())
                 && parser.getTextLength() <= MAX_TIME_CHARS;
@@ -244,7 +338,7 @@ public final class RecordParser {
         if (timestampMs < 0) {
             throw HttpError.invalid(fieldPath + " must be epoch milliseconds or a timestamp that is not before 1970");
         }
-        return timestampMs;
+        return OptionalLong.of(timestampMs);
     }
 
     /** Accepts a list of objects with a name and a value, or an object of names and values. */

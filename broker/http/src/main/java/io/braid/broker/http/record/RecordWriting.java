@@ -41,7 +41,7 @@ import org.apache.kafka.common.utils.Utils;
  * Produces the records of one request in order, and waits until all in-sync replicas have them. Used by one thread at a
  * time.
  */
-final class RecordWriting {
+final class RecordWriting implements KeyAppend.Writing {
 
     /** Half of the default batch size limit. */
     private static final int MAX_BATCH_BYTES = 512 << 10;
@@ -153,7 +153,8 @@ final class RecordWriting {
         return writing;
     }
 
-    CompletableFuture<Response> write() {
+    @Override
+    public CompletableFuture<Response> write() {
         return origin.producer()
                 .map(producer -> earlierAttempt())
                 .filter(EarlierAttempt::mayBeElsewhere)
@@ -165,8 +166,8 @@ final class RecordWriting {
                 .thenApply(done -> toResponse());
     }
 
-    /** Reports a duplicate instead of a failed precondition, because the retry of a stored write conflicts with that write. */
-    CompletableFuture<Response> unlessStored(CompletableFuture<Response> conditional) {
+    @Override
+    public CompletableFuture<Response> unlessStored(CompletableFuture<Response> conditional) {
         return origin.producer().isEmpty()
                 ? conditional
                 : conditional.exceptionallyComposeAsync(
@@ -239,9 +240,10 @@ final class RecordWriting {
                 .orElse(StreamChange.NONE);
         OptionalLong end = expectedEnd.map(at -> OptionalLong.of(at.offset())).orElse(OptionalLong.empty());
         int epoch = expectedEnd.map(Position::epoch).orElse(Position.NO_EPOCH);
-        Append append = new Append(topic, batch.get(0).partition, given, change, end, epoch, expectedVersion);
+        Append append =
+                new Append(topic, batch.get(0).partition, given, change, end, epoch, expectedVersion, List.of());
         return origin.writer()
-                .append(client.sender(), append)
+                .appendWhenUnlocked(client.sender(), append)
                 .thenAccept(response -> settle(batch, response))
                 .exceptionally(failure -> {
                     if (!(Errors.maybeUnwrapException(failure) instanceof ApiException cause)) {

@@ -45,6 +45,13 @@ class HttpKeysTest {
     }
 
     @Nested
+    class AtomicAppends extends AtomicAppendCases {
+        AtomicAppends() {
+            super(shared);
+        }
+    }
+
+    @Nested
     class Deletions extends KeyDeletionCases {
         Deletions() {
             super(shared);

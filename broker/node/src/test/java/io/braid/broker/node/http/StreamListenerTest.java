@@ -287,6 +287,41 @@ class StreamListenerTest {
     }
 
     @Test
+    void atomicAppendNeedsAScopeForEachKeyAndNoPermissionOnTransactions() throws Exception {
+        administer(
+                "POST",
+                "/v1/topics",
+                "{'name':'ledger','partitions':4,'settings':{'key.index':'true','key.partitioner':'murmur2'}}");
+        administer(
+                "POST",
+                "/v1/acls",
+                "{'principal':'User:alice','operation':'write','resourceType':'topic','name':'ledger'}");
+        String claims = "{'topics':['ledger','chat.1'],'keys':['a','c'],'operations':['write'],'sub':'ann'}";
+        String both =
+                "{'appends':[{'topic':'ledger','key':'a','records':[{'value':1}]},{'topic':'ledger','key':'c','records':[{'value':1}]}]}";
+        String readsC = both.replace("'c','records':[{'value':1}]", "'c','ifExists':true");
+        String readWrite = claims.replace("'write'", "'read','write'");
+
+        assertThat(append("alice", claims, both).json().path("appends")).hasSize(2);
+
+        assertThat(append("alice", claims, both.replace("'c'", "'d'")).error()).isEqualTo("INSUFFICIENT_SCOPE");
+        assertThat(append("alice", claims, readsC).error()).isEqualTo("INSUFFICIENT_SCOPE");
+        assertThat(append("alice", readWrite, readsC).error()).isEqualTo("TOPIC_AUTHORIZATION_FAILED");
+        assertThat(append("alice", readWrite, both).json().has("duplicate"))
+                .as("another token of the subject")
+                .isTrue();
+        for (TestHttpClient.Reply other :
+                List.of(append("alice", claims.replace("ann", "ben"), both), append("app", claims, both))) {
+            assertThat(other.status()).isEqualTo(200);
+            assertThat(other.json().has("duplicate")).isFalse();
+        }
+    }
+
+    private TestHttpClient.Reply append(String key, String claims, String body) throws Exception {
+        return http.post("/v1/append?access_token=" + token(key, claims), body, "idempotency-key", "1");
+    }
+
+    @Test
     void tokenForKeysReachesNoOtherKey() throws Exception {
         String claims = "{'topics':['chat.1'],'keys':['a','a*'],'operations':['read','write'],'groups':['jobs']}";
         assertStatuses(claims, """

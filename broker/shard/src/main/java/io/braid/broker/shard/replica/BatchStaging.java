@@ -8,6 +8,7 @@ import io.braid.log.table.PartitionTable;
 import io.braid.log.table.ProducerTable;
 import io.braid.log.table.StreamState;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.StreamChange;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,14 +73,16 @@ final class BatchStaging {
         append.onLogStart(partitions.logStartOffset(row));
         append.decidedIn(partitionEpoch);
         long offset = partitions.nextOffset(row);
-        KeyCheck key = append.condition(KeyCheck.class);
-        if (key != null && key.checkOutdated(offset)) {
-            return;
+        List<KeyCheck> keys = append.keyChecks();
+        for (int i = 0; i < keys.size(); i++) {
+            if (keys.get(i).checkOutdated(offset)) {
+                return;
+            }
         }
         // The sequence is checked before any condition, because a retry conflicts with its own first attempt.
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
         boolean sequenced = producerId >= 0 && !append.streamCheck().change().has(StreamChange.NO_MESSAGES);
-        if (sequenced && !(checkTransactional(append, row, producerId) && inSequence(append, row))) {
+        if (sequenced && !isNext(append, row, producerId)) {
             return;
         }
         List<Precondition> conditions = append.conditions();
@@ -142,6 +145,12 @@ final class BatchStaging {
         }
         forget();
         entriesDone();
+    }
+
+    private boolean isNext(PartitionAppend append, int row, long producerId) {
+        return CommandId.isCommand(producerId)
+                ? CommandCheck.isNew(append, row, store)
+                : checkTransactional(append, row, producerId) && inSequence(append, row);
     }
 
     private boolean opensTransaction(PartitionAppend append, int row, long producerId) {

@@ -30,19 +30,40 @@ public final class KeyCheck implements Precondition {
     }
 
     private final byte[] key;
+    private final int hash;
     private final KeyVersion expected;
+    private final Mode mode;
     private final long lastTimestampMs;
+
+    /** The relation of a check to open transactions. Each mode rejects the batch if its lookup finds the key in one. */
+    public enum Mode {
+        /** The key is the batch's only one, so a transaction that writes it after the lookup does not matter. */
+        ALONE,
+        /** The key must still be free when the batch is appended. */
+        EXCLUSIVE,
+        /** Like {@link #EXCLUSIVE}, at any version. */
+        ANY_VERSION
+    }
     /** Null until the shard starts the first lookup, and after the append has its result. */
     private KeyWatches.Watch watch;
 
     private Found found;
     private boolean outdated;
 
-    /** @param lastTimestampMs the producer's timestamp of the batch's last record */
-    public KeyCheck(byte[] key, KeyVersion expected, long lastTimestampMs) {
-        this.lastTimestampMs = lastTimestampMs;
+    /**
+     * @param hash the key's hash, as in {@link PartitionAppend#withKeys}
+     * @param lastTimestampMs the producer's timestamp of the batch's last record
+     */
+    public KeyCheck(byte[] key, int hash, KeyVersion expected, Mode mode, long lastTimestampMs) {
         this.key = key;
+        this.hash = hash;
         this.expected = expected;
+        this.mode = mode;
+        this.lastTimestampMs = lastTimestampMs;
+    }
+
+    int hash() {
+        return hash;
     }
 
     public byte[] key() {
@@ -77,7 +98,7 @@ public final class KeyCheck implements Precondition {
      * written constantly does not delay one.
      */
     boolean checkOutdated(long logEndOffset) {
-        boolean met = found.error() == Errors.NONE && current().equals(expected); // no write can undo withAnyRecord
+        boolean met = found.error() == Errors.NONE && isMet() && !(mode == Mode.ALONE && expected.isAnyRecord());
         outdated = watch.isLost() || (met && mayHaveRecordFrom(found.highWatermark(), logEndOffset));
         return outdated;
     }
@@ -118,7 +139,15 @@ public final class KeyCheck implements Precondition {
                                 last, append.logAppendTimeMs() < 0 ? lastTimestampMs : append.logAppendTimeMs()));
     }
 
+    /** Returns the key's current version if the last lookup contradicts the condition. */
+    public Optional<KeyVersion> conflict() {
+        return found.error() == Errors.NONE && !isMet() ? Optional.of(current()) : Optional.empty();
+    }
+
     private boolean isMet() {
+        if (mode == Mode.ANY_VERSION) {
+            return true;
+        }
         return expected.isAnyRecord()
                 ? found.offset() != KeyVersion.NO_RECORD
                 : current().equals(expected);

@@ -6,9 +6,11 @@ import io.braid.log.table.PartitionKey;
 import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -39,6 +41,8 @@ public final class PartitionAppend {
     private long placement;
     private int[] keyHashes;
     private List<Precondition> conditions = UNCONDITIONAL;
+    private List<KeyCheck> keyChecks = List.of();
+    private OptionalLong originalTimestampMs = OptionalLong.empty();
     /** Null unless a condition has kept the batch out of the log. */
     private Precondition.Verdict verdict;
     /** Null for batches of internal topics, which are never deleted. */
@@ -90,6 +94,12 @@ public final class PartitionAppend {
     /** Sets the conditions, in the order of their checks. A {@link KeyCheck} also needs {@link #withKeys}. */
     public PartitionAppend onlyIf(List<Precondition> all) {
         conditions = all;
+        keyChecks = new ArrayList<>(all.size());
+        for (Precondition condition : all) {
+            if (condition instanceof KeyCheck key) {
+                keyChecks.add(key);
+            }
+        }
         return this;
     }
 
@@ -97,8 +107,13 @@ public final class PartitionAppend {
         return conditions;
     }
 
+    /** Returns the conditions on keys. */
+    public List<KeyCheck> keyChecks() {
+        return keyChecks;
+    }
+
     /** Returns the condition of a type, or null. */
-    public <T extends Precondition> T condition(Class<T> type) {
+    private <T extends Precondition> T condition(Class<T> type) {
         for (int i = 0; i < conditions.size(); i++) {
             if (type.isInstance(conditions.get(i))) {
                 return type.cast(conditions.get(i));
@@ -159,8 +174,12 @@ public final class PartitionAppend {
 
     /** Returns whether the batch has no result yet, because its key must be looked up again. */
     public boolean awaitsKey() {
-        KeyCheck key = condition(KeyCheck.class);
-        return error == Errors.NONE && key != null && key.isOutdated();
+        for (int i = 0; i < keyChecks.size() && error == Errors.NONE; i++) {
+            if (keyChecks.get(i).isOutdated()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     long endOffsetFrom(long firstOffset) {
@@ -177,8 +196,7 @@ public final class PartitionAppend {
         return fence != null
                 && (fence.fences(leaderEpoch)
                         || (copy == null && fence.hasMoved(topicId, partition))
-                        || (placement != 0
-                                && fence.hasOtherPlacement(topicId, placement, condition(KeyCheck.class) != null)));
+                        || (placement != 0 && fence.hasOtherPlacement(topicId, placement, !keyChecks.isEmpty())));
     }
 
     private Optional<Relocation> relocation() {
@@ -282,6 +300,15 @@ public final class PartitionAppend {
         return provisional
                 && durability.minInSyncReplicas() != 0
                 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || (verdict != null && verdict.behindClient()));
+    }
+
+    void repeats(long timestampMs) {
+        originalTimestampMs = OptionalLong.of(timestampMs);
+    }
+
+    /** Returns the maximum timestamp of the original batch if this one repeats a command. */
+    public OptionalLong originalTimestampMs() {
+        return error == Errors.NONE ? originalTimestampMs : OptionalLong.empty();
     }
 
     void onLogStart(long offset) {

@@ -2,6 +2,7 @@ package io.braid.broker.shard.replica;
 
 import io.braid.log.table.ProducerTable;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -84,7 +85,9 @@ final class RejectedBatches {
     /** Records a batch that was rejected with a retriable error; {@code row} is its partition's row, or -1. */
     void add(PartitionAppend append, int row, ProducerTable producers) {
         Key key = key(append);
-        if (key.producerId() < 0 || (row >= 0 && producers.find(row, key.producerId()) >= 0)) {
+        if (key.producerId() < 0
+                || CommandId.isCommand(key.producerId())
+                || (row >= 0 && producers.find(row, key.producerId()) >= 0)) {
             return;
         }
         Rejected batch = Rejected.of(append, NOT_PROBED);

@@ -14,6 +14,7 @@ import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.EpochTable;
 import io.braid.protocol.invariant.Invariants;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -247,6 +248,11 @@ public final class ShardReplica {
         }
         if (append.streamCheck().change().isQuery()) {
             int known = find(append.topicId(), append.partition());
+            if (CommandId.isCommand(append.producerId())) {
+                appendStaged(nowMs);
+                CommandCheck.query(append, known, store);
+                return;
+            }
             boolean committed = !hasTtl && settled() && (known < 0 || !commit.holds(known));
             staging.describeStream(append, known, committed ? 0 : store.nextLsn());
             return;
@@ -270,16 +276,19 @@ public final class ShardReplica {
     }
 
     /**
-     * Watches the key of a conditional append on a leader, and returns whether a lookup in the committed log can decide
+     * Watches the keys of a conditional append on a leader, and returns whether a lookup in the committed log can decide
      * the condition now. Otherwise it can once {@link #nextLsn} is committed.
      *
      * @param row the partition's row, or -1 if it is not cached and therefore has no uncommitted entries
      */
-    public boolean watchKey(PartitionAppend append, int row) {
+    public boolean watchKeys(PartitionAppend append, int row) {
         long end = row < 0 ? 0 : store.partitions().nextOffset(row);
-        KeyCheck key = append.condition(KeyCheck.class);
-        key.watchWith(staging.watches().watch(append, append.keyHashes()[0], end));
-        return settled() && (row < 0 || !key.mayHaveRecordFrom(highWatermark(row), end));
+        boolean decidable = settled();
+        for (KeyCheck key : append.keyChecks()) {
+            key.watchWith(staging.watches().watch(append, key.hash(), end));
+            decidable &= row < 0 || !key.mayHaveRecordFrom(highWatermark(row), end);
+        }
+        return decidable;
     }
 
     ShardStore store() {

@@ -39,7 +39,8 @@ class KeyWatchesTest {
 
     private static PartitionAppend conditional(PartitionAppend append, int key, long expected) {
         var version = new KeyVersion(TestBatches.TOPIC, 1, expected, 0);
-        return append.withKeys(1, new int[] {key}).onlyIf(List.of(new KeyCheck(new byte[] {(byte) key}, version, 0)));
+        return append.withKeys(1, new int[] {key})
+                .onlyIf(List.of(new KeyCheck(new byte[] {(byte) key}, key, version, KeyCheck.Mode.ALONE, 0)));
     }
 
     private static PartitionAppend conditional(int key, long expected) {
@@ -48,16 +49,13 @@ class KeyWatchesTest {
 
     /** Watches the key, and reports the result of a lookup in the committed log. */
     private PartitionAppend lookUp(PartitionAppend append, long found) {
-        assertThat(leader.watchKey(append, row())).as("needs no commit").isTrue();
-        append.condition(KeyCheck.class).onFound(KeyCheck.Found.at(found, 0, leader.highWatermark(row())));
+        assertThat(leader.watchKeys(append, row())).as("needs no commit").isTrue();
+        append.keyChecks().get(0).onFound(KeyCheck.Found.at(found, 0, leader.highWatermark(row())));
         return append;
     }
 
     private long versionAfter(PartitionAppend append) {
-        return append.condition(KeyCheck.class)
-                .versionAfter(append)
-                .orElseThrow()
-                .offset();
+        return append.keyChecks().get(0).versionAfter(append).orElseThrow().offset();
     }
 
     @Test
@@ -87,7 +85,7 @@ class KeyWatchesTest {
         write(6, 7);
 
         assertThat(f.write(leader, append).awaitsKey()).isTrue();
-        assertThat(leader.watchKey(append, row())).isFalse();
+        assertThat(leader.watchKeys(append, row())).isFalse();
         commit();
         f.write(leader, lookUp(append, 2));
 
@@ -119,16 +117,16 @@ class KeyWatchesTest {
     @Test
     void uncommittedRecordsThatNoWatchCoversMustBeCommittedFirst() throws Exception {
         write(1);
-        assertThat(leader.watchKey(conditional(2, NONE), row())).isFalse();
+        assertThat(leader.watchKeys(conditional(2, NONE), row())).isFalse();
         commit();
         write(3);
-        assertThat(leader.watchKey(conditional(4, NONE), row())).isFalse();
+        assertThat(leader.watchKeys(conditional(4, NONE), row())).isFalse();
         commit();
 
         PartitionAppend timedOut = f.write(leader, lookUp(conditional(5, NONE), NONE));
-        timedOut.condition(KeyCheck.class).release();
+        timedOut.keyChecks().get(0).release();
 
-        assertThat(leader.watchKey(conditional(5, NONE), row())).isFalse();
+        assertThat(leader.watchKeys(conditional(5, NONE), row())).isFalse();
     }
 
     @Test
@@ -141,7 +139,7 @@ class KeyWatchesTest {
         lookUp(append, NONE);
         leader.assign(f.assignment(1, 6, 1, 2), f.nowMs);
         assertThat(f.write(leader, append).awaitsKey()).isTrue();
-        assertThat(leader.watchKey(append, row())).as("unsettled").isFalse();
+        assertThat(leader.watchKeys(append, row())).as("unsettled").isFalse();
         commit();
 
         assertThat(f.write(leader, lookUp(append, NONE)).baseOffset()).isEqualTo(2);
@@ -153,7 +151,7 @@ class KeyWatchesTest {
         commit();
         PartitionAppend retry = lookUp(conditional(TestBatches.sequenced(0, 0, 2, 1), 7, NONE), 2);
         PartitionAppend undecided = lookUp(conditional(TestBatches.sequenced(0, 0, 2, 1), 7, NONE), 2);
-        undecided.condition(KeyCheck.class).onFound(KeyCheck.Found.failed(KeyCondition.UNDECIDED, "building"));
+        undecided.keyChecks().get(0).onFound(KeyCheck.Found.failed(KeyCondition.UNDECIDED, "building"));
 
         assertThat(versionAfter(f.write(leader, retry))).isEqualTo(2);
         assertThat(f.write(leader, undecided).error()).isEqualTo(Errors.NONE);
@@ -166,6 +164,6 @@ class KeyWatchesTest {
 
         assertThat(ahead.ackLsn()).isEqualTo(leader.commitLsn() + 1);
         ahead.fail(Errors.NOT_LEADER_OR_FOLLOWER, null);
-        assertThat(ahead.condition(KeyCheck.class).versionAfter(ahead)).isEmpty();
+        assertThat(ahead.keyChecks().get(0).versionAfter(ahead)).isEmpty();
     }
 }
