@@ -331,6 +331,7 @@ declare namespace Api {
     keys?: number;
     erasedRecords?: number;
     erasedRecordsAtLeast?: number;
+    tombstones?: number;
     unmatchedKeys?: number;
     user: string;
     requested: string;

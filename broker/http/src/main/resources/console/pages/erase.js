@@ -45,7 +45,7 @@ export const Erase = component((/** @type {{ topic?: string, onClose: () => void
   const [file, setFile] = useState(/** @type {File | undefined} */ (undefined));
   const hasKeys = scope === 'keys' || scope === 'file';
   /** @param {Record<string, string>} fields */
-  const onSubmit = async ({ target, text = '', column = '', exact, base64, deadline }) => {
+  const onSubmit = async ({ target, text = '', column = '', exact, base64, tombstone, deadline }) => {
     const source = { text: scope === 'file' && file ? await readText(file) : text };
     /** @type {{ keys?: string[] }} */
     const { keys } = hasKeys ? await call('POST', url(['erasure-keys'], { column: column.trim(), exact: Boolean(exact) }), { body: source }) : {};
@@ -55,6 +55,7 @@ export const Erase = component((/** @type {{ topic?: string, onClose: () => void
     const body = {
       [scope === 'prefix' ? 'prefix' : 'topic']: target.trim(),
       keys: keys?.map((key) => (base64 ? { base64: key } : key)),
+      tombstone: Boolean(tombstone),
       deadline: deadline.trim() || undefined,
     };
     /** @type {Api.Effect & { warnings: string[], matches?: string }} */
@@ -76,6 +77,7 @@ export const Erase = component((/** @type {{ topic?: string, onClose: () => void
       label('Column', input({ name: 'column', placeholder: 'its header, if the keys are in a table', spellcheck: false })),
       Checkbox('Exact: each line is one key', 'exact'),
       Checkbox('Decode the keys from base64', 'base64'),
+      Checkbox('Leave a tombstone for each key, so that consumers delete their copies', 'tombstone'),
       p({ class: 'hint' }, "Keys also match in their encodings with the topic's key schema. Other binary keys require base64."),
     ],
     label('Deadline', input({ name: 'deadline', placeholder: "optional, such as 25d", spellcheck: false })),

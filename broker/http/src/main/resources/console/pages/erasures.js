@@ -68,6 +68,7 @@ export const Receipt = component((/** @type {{ id: string }} */ { id }) => {
         fact('State', State(one)),
         one.erasedRecords !== undefined && fact('Erased records', String(one.erasedRecords)),
         one.erasedRecordsAtLeast !== undefined && fact('Erased records', `at least ${one.erasedRecordsAtLeast}`),
+        one.tombstones !== undefined && fact('Tombstones', String(one.tombstones)),
         one.unmatchedKeys !== undefined && fact('Keys without a record', String(one.unmatchedKeys)),
         fact('User', one.user),
         fact('Requested', utc(one.requested)),

@@ -115,8 +115,8 @@ class CodecTest {
                     + "0206" + ID_HEX + "01" + ID_HEX + "01010164" + ID_HEX + "010108" + STEPS_HEX;
     private static final MetadataRecord.ErasureProgressed REPORT = new MetadataRecord.ErasureProgressed(7, STEPS, true);
     private static final String REPORT_HEX = "0000000000000007" + STEPS_HEX + "01";
-    private static final ErasureExtent EXTENT = new ErasureExtent(7, 3, true, 2, List.of(8L));
-    private static final String EXTENT_HEX = "0000000000000007" + "030102" + "010000000000000008";
+    private static final ErasureExtent EXTENT = new ErasureExtent(7, 3, true, 2, List.of(8L), 4);
+    private static final String EXTENT_HEX = "0000000000000007" + "030102" + "010000000000000008" + "04";
     private static final List<DiskId> DISKS = List.of(new DiskId(ID, Uuid.ZERO_UUID));
     private static final String DISKS_HEX = "01" + ID_HEX + "00".repeat(16);
     private static final Standby STANDBY =

@@ -4,6 +4,7 @@ import io.braid.broker.acl.AccessConfig;
 import io.braid.broker.archive.backup.Backups;
 import io.braid.broker.archive.erasure.ErasureNode;
 import io.braid.broker.archive.erasure.ErasureService;
+import io.braid.broker.archive.erasure.Tombstones;
 import io.braid.broker.archive.online.OnlineRestores;
 import io.braid.broker.archive.online.RestoreNode;
 import io.braid.broker.archive.status.LocalStorage;
@@ -138,7 +139,7 @@ record BrokerComponents(
         addBackups(node, resources, coordinators.groups(), list);
         Mirroring mirroring =
                 addMirroring(node, coordinators.groups(), queues, data.fetch().skipped(), list);
-        addErasures(node, resources.archive(), erasures, mirroring, list);
+        addErasures(node, resources.archive(), erasures, mirroring, listeners.tombstoneWriter(network), list);
         list.add(recovery);
         addMaintenance(node, list);
 
@@ -295,13 +296,19 @@ record BrokerComponents(
     }
 
     private static void addErasures(
-            BrokerContext node, ArchiveRole archive, LocalErasures local, Mirroring mirroring, Lifecycle list) {
+            BrokerContext node,
+            ArchiveRole archive,
+            LocalErasures local,
+            Mirroring mirroring,
+            Tombstones.Writer writer,
+            Lifecycle list) {
         ErasureService service = list.add(new ErasureService(
                 new ErasureNode(
                         node.config(), node.metadata(), archive.fenced().map(store -> store), mirroring::ranges),
                 local,
                 node.shards(),
                 node.schemas().parsed(),
+                writer,
                 node.peers(),
                 node.authorizer(),
                 node.pools().background()));

@@ -2,6 +2,7 @@ package io.braid.broker;
 
 import io.braid.broker.admin.ListingQueue;
 import io.braid.broker.admin.ResponseLimits;
+import io.braid.broker.archive.erasure.Tombstones;
 import io.braid.broker.audit.ChangeAudit;
 import io.braid.broker.authentication.Passwords;
 import io.braid.broker.component.Component;
@@ -11,6 +12,7 @@ import io.braid.broker.config.NodeConfig;
 import io.braid.broker.config.NodeKeys;
 import io.braid.broker.config.StreamKeys;
 import io.braid.broker.data.DataService;
+import io.braid.broker.data.Sender;
 import io.braid.broker.descriptor.NamedTopics;
 import io.braid.broker.descriptor.TopicPrefetch;
 import io.braid.broker.gateway.DirectData;
@@ -27,6 +29,7 @@ import io.braid.broker.queue.session.ShareFetchHandler;
 import io.braid.broker.quota.ClientThrottle;
 import io.braid.broker.reader.ReaderServices;
 import io.braid.broker.reader.SharedReader;
+import io.braid.broker.writer.Append;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
@@ -38,6 +41,7 @@ import io.braid.protocol.network.ServerConfig;
 import io.braid.protocol.network.SocketOptions;
 import io.braid.protocol.page.PageApis;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -208,6 +212,15 @@ final class ClientListeners implements Component {
 
     void open() {
         gate.open(chain);
+    }
+
+    /** Returns a writer that works once the listeners are bound. It uses one event loop, on which appends are combined. */
+    Tombstones.Writer tombstoneWriter(EventLoopGroup group) {
+        EventExecutor loop = group.iterator().next();
+        return (caller, topic, partition, record) -> writing.writer()
+                .append(
+                        new Sender(caller, loop, pauseMs -> {}, () -> false),
+                        Append.of(topic, partition, List.of(record)));
     }
 
     ClientConnections connections() {

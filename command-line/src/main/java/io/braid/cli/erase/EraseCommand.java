@@ -49,6 +49,11 @@ public final class EraseCommand extends ReceiptCommand {
             description = "The time from now, such as 25d. Default: log.erase.deadline.ms.")
     private String deadline;
 
+    @Option(
+            names = "--tombstone",
+            description = "Leave a record without a value for each key, so that consumers delete their copies.")
+    private boolean tombstones;
+
     @Mixin
     private DryRun dryRun = new DryRun();
 
@@ -75,6 +80,9 @@ public final class EraseCommand extends ReceiptCommand {
     @Override
     protected void run(OperatorClient client) {
         EraseResponse plan = client.send(request(true), EraseResponse.class);
+        if (tombstones && plan.extent().isEmpty()) {
+            throw CliException.usage("the broker's release ignores --tombstone; upgrade it, or omit the option");
+        }
         plan.warnings().forEach(warning -> console.error("warning: " + warning));
         Optional<String> matches = Receipts.matches(plan, keys);
         if (dryRun.isSet()) {
@@ -106,6 +114,7 @@ public final class EraseCommand extends ReceiptCommand {
     }
 
     private EraseRequest request(boolean validateOnly) {
-        return new EraseRequest(id, topic == null ? prefix : topic, topic == null, keys, withinMs, validateOnly);
+        return new EraseRequest(
+                id, topic == null ? prefix : topic, topic == null, keys, withinMs, validateOnly, tombstones);
     }
 }

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
@@ -166,6 +167,27 @@ class ErasureCommandsTest {
             }
         }
         assertNoSecretIn("node");
+    }
+
+    @Test
+    void tombstoneReachesRestoredCopiesAndOutlastsTheRewrite() throws Exception {
+        try (TestNode node = startWithStore("node")) {
+            write(node, "orders", "leaving=" + SECRET, "other=kept");
+            BackupSupport.create(node);
+            braid(node, "topics restore orders --to old");
+
+            String id = erase(node, "orders --key leaving --tombstone" + NOW);
+
+            awaitReceipt(node, id, "tombstones=1", "replicas: complete");
+            for (String topic : List.of("orders", "old")) {
+                assertThat(new TestHttpClient(node.adminAddress())
+                                .get("/v1/topics/" + topic + "/records?key=leaving")
+                                .json()
+                                .get("records"))
+                        .singleElement()
+                        .matches(record -> record.get("value").isNull());
+            }
+        }
     }
 
     @Test

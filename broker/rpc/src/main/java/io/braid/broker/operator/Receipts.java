@@ -90,7 +90,8 @@ public final class Receipts {
                         request.scope().name())
                 .withIf(!erasure.erasesTopics(), "keys", request.keyCount())
                 .withAll(extent.map(found -> counts("erasedRecords", found)
-                                .withIf(found.unmatchedKeys() > 0, "unmatchedKeys", found.unmatchedKeys()))
+                                .withIf(found.unmatchedKeys() > 0, "unmatchedKeys", found.unmatchedKeys())
+                                .withIf(found.tombstones() > 0, "tombstones", found.tombstones()))
                         .orElseGet(Fields::new))
                 .with("user", request.user())
                 .with("requested", time(request.requestedMs()))
@@ -133,7 +134,9 @@ public final class Receipts {
                 : request.scope().prefixed() ? count(plan.topics(), "topic") + " with " + records : records;
         String copies =
                 plan.copies().isEmpty() ? "" : " and its restored copies in " + String.join(", ", plan.copies());
-        return "erases " + request.describe() + " (" + extent + ")" + copies
+        int tombstones = plan.extent().map(ErasureExtent::tombstones).orElse(0);
+        return (tombstones > 0 ? "writes " + count(tombstones, "tombstone") + ", " : "") + "erases "
+                + request.describe() + " (" + extent + ")" + copies
                 + " from this cluster, its backups and its standbys by " + time(request.deadlineMs())
                 + ", and cannot be undone";
     }
@@ -169,6 +172,7 @@ public final class Receipts {
                                                 .map(keys::get)
                                                 .map(Receipts::asInRequest)
                                                 .toList())
+                                .withIf(extent.tombstones() > 0, "tombstones", extent.tombstones())
                                 .with("matches", matches(plan, keys).orElseThrow()))
                         .orElseGet(Fields::new))
                 .withIf(!plan.copies().isEmpty(), "copies", plan.copies())

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -31,6 +33,11 @@ final class Customers extends Actor {
 
     final List<MarkedRecord> records = new ArrayList<>();
 
+    final boolean allowsTombstones = world.random("tombstones").oneIn(2);
+
+    /** The keys whose tombstone no later erasure can have removed. */
+    final Set<String> tombstones = new TreeSet<>();
+
     private final SeededRandom random;
     private final List<String> keys = new ArrayList<>();
 
@@ -42,7 +49,12 @@ final class Customers extends Actor {
 
     void start() throws Exception {
         // The search decompresses only zstd, so no other codec may become the topics' default.
-        cluster.topics.create(ORDERS, 3, "compression.type=producer", "key.index=" + random.oneIn(2));
+        cluster.topics.create(
+                ORDERS,
+                3,
+                "compression.type=producer",
+                "key.index=" + random.oneIn(2),
+                "key.partitioner=" + (allowsTombstones ? "murmur2" : "none"));
         cluster.topics.create(
                 PROFILES,
                 2,
@@ -154,7 +166,12 @@ final class Customers extends Actor {
                     .sorted()
                     .toList();
             Map<String, Long> offsets = new HashMap<>();
+            Set<String> missing = new TreeSet<>(tombstones);
             for (ConsumerRecord<String, String> read : site.topics.read(topics, IsolationLevel.READ_COMMITTED)) {
+                if (read.value() == null) {
+                    missing.remove(read.key());
+                    continue;
+                }
                 world.check(
                         offsets.put(read.value(), read.offset()) == null,
                         "a retry after an erasure is stored once",
@@ -166,6 +183,9 @@ final class Customers extends Actor {
                                 || (!record.erased && record.decision != Write.Decision.ABORTED),
                         "consumers receive no erased or aborted record",
                         () -> site.name + " has " + record);
+            }
+            if (!missing.isEmpty()) {
+                return List.of(site.name + " to return the tombstones of " + missing);
             }
             return records.stream()
                     .filter(record -> record.mustSurvive() && offsets.getOrDefault(record.value, -1L) != record.offset)

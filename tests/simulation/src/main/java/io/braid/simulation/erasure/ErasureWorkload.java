@@ -52,6 +52,12 @@ public final class ErasureWorkload extends Actor implements Workload {
     private final List<Long> unchecked = new ArrayList<>();
     private final Set<String> erasedValues = new TreeSet<>();
     private final SeededRandom abandoning = world.random("abandoning");
+    private final SeededRandom leaving = world.random("leaving tombstones");
+
+    /** The keys of all requests, and of those that leave a tombstone. */
+    private final Set<String> requestedKeys = new TreeSet<>();
+
+    private final Set<String> readableKeys = new TreeSet<>();
     private int requesting;
 
     public ErasureWorkload(Cluster cluster) {
@@ -148,13 +154,26 @@ public final class ErasureWorkload extends Actor implements Workload {
                 .toList();
         requireFound(earlier);
         earlier.forEach(record -> record.erased = true);
+        boolean tombstones = customers.allowsTombstones && scope.name().equals(Customers.ORDERS) && leaving.oneIn(2);
+        for (String key : new TreeSet<>(keys)) {
+            if (requestedKeys.add(key) && tombstones) {
+                customers.tombstones.add(key);
+            } else {
+                customers.tombstones.remove(key);
+            }
+        }
+        if (tombstones) {
+            readableKeys.addAll(keys);
+            world.tally.count("erasures with tombstones");
+        }
         EraseRequest request = new EraseRequest(
                 random.nextLong(),
                 scope.name(),
                 scope.prefixed(),
                 keys.stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toList(),
                 random.between(1, 60_000),
-                false);
+                false,
+                tombstones);
         requesting++;
         List<Integer> running = new ArrayList<>();
         world.await("the start of " + request.summary(), () -> {
@@ -240,6 +259,7 @@ public final class ErasureWorkload extends Actor implements Workload {
         customers.records.stream()
                 .filter(record -> !markers.contains(record.value))
                 .forEach(record -> markers.remove(record.key));
+        markers.removeAll(readableKeys);
         requireAbsent(markers, "a complete erasure leaves no copy");
         earlier.forEach(record -> erasedValues.add(record.value));
         world.tally.count("erasures completed" + (standby.isPresent() ? " with a standby" : ""));

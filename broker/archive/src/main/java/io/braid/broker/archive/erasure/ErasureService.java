@@ -45,6 +45,7 @@ public final class ErasureService implements Component {
     private final BrokerChecks checks;
     private final KeySearches searches;
     private final ParsedSchemas schemas;
+    private final Tombstones.Writer writer;
     private final ErasureDriver driver;
     private final ExecutorService searchThread;
     private final ExecutorService requestThread;
@@ -56,6 +57,7 @@ public final class ErasureService implements Component {
             LocalErasures local,
             ShardAccess shards,
             ParsedSchemas schemas,
+            Tombstones.Writer writer,
             PeerCalls peers,
             Authorizer authorizer,
             Executor background) {
@@ -71,6 +73,7 @@ public final class ErasureService implements Component {
         this.searchThread = runtime.pool("braid-erasure-search", 1, 30, new ArrayBlockingQueue<>(MAX_WAITING_SEARCHES));
         this.searches = new KeySearches(node, shards, peers, searchThread);
         this.schemas = schemas;
+        this.writer = writer;
     }
 
     @Override
@@ -81,8 +84,9 @@ public final class ErasureService implements Component {
                 new OperatorHandler<EraseRequest, EraseResponse>(
                         "erasure",
                         requestThread,
-                        (caller, request) ->
-                                new NewErasure(node, checks, searches, schemas, authorizer, caller, request).run(),
+                        (caller, request) -> new NewErasure(
+                                        node, checks, searches, schemas, writer, authorizer, caller, request)
+                                .run(),
                         (api, error, message) -> new EraseResponse(error, message)));
         table.vendor(
                 OperatorApis.api(OperatorApis.LIST_ERASURES),

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
@@ -79,6 +80,28 @@ record KeyForms(List<byte[]> all, List<Integer> owners, List<Integer> distinct) 
         } catch (SchemaException e) {
             return Optional.empty(); // No record has the key in this version.
         }
+    }
+
+    /**
+     * Returns the forms that consumers may know: those that the search has matched. If it was incomplete, or has found no
+     * record of a key, that key's encodings count too, or the key itself if it has none.
+     */
+    List<byte[]> likelyStored(Collection<Integer> matchedForms, boolean exact) {
+        Set<Integer> matched = Set.copyOf(matchedForms);
+        Set<Integer> unmatched = Set.copyOf(unmatched(matched));
+        return IntStream.range(0, all.size())
+                .filter(form -> matched.contains(form)
+                        || ((!exact || unmatched.contains(owners.get(form))) && !hasEncodings(form)))
+                .mapToObj(all::get)
+                .toList();
+    }
+
+    /** Returns whether a form is a plain key that encoded forms follow. */
+    private boolean hasEncodings(int form) {
+        Integer key = owners.get(form);
+        return (form == 0 || !key.equals(owners.get(form - 1)))
+                && form + 1 < all.size()
+                && key.equals(owners.get(form + 1));
     }
 
     /** Returns the positions of the keys that have none of the matched forms. */

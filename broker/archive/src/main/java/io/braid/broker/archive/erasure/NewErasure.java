@@ -50,6 +50,7 @@ record NewErasure(
         BrokerChecks checks,
         KeySearches searches,
         ParsedSchemas schemas,
+        Tombstones.Writer writer,
         Authorizer authorizer,
         Caller caller,
         EraseRequest request) {
@@ -66,7 +67,8 @@ record NewErasure(
      *
      * @param records the number of offsets in the affected partitions, or -1
      */
-    private record Plan(Erasure erasure, int topics, long records, MatchKeysResponse matches) {}
+    private record Plan(
+            Erasure erasure, int topics, long records, MatchKeysResponse matches, Optional<Tombstones> tombstones) {}
 
     static boolean mayErase(Authorizer authorizer, Caller caller, TopicScope scope) {
         return authorizer.quietly().allowsOnCluster(caller, AclOperation.DELETE)
@@ -104,9 +106,13 @@ record NewErasure(
         ErasureExtent extent = extent(own, keys, copyIds);
         List<String> warnings = warnings(own.topics(), extent);
         if (!request.validateOnly()) {
-            copies.stream()
+            List<Plan> unstarted = copies.stream()
                     .filter(copy -> image.erasures().get(copy.erasure().id()).isEmpty())
-                    .forEach(copy -> start(copy.erasure(), extent(copy, keys, List.of()), warnings));
+                    .toList();
+            Stream.concat(unstarted.stream(), Stream.of(own))
+                    .flatMap(plan -> plan.tombstones().stream())
+                    .forEach(tombstones -> tombstones.write(writer, caller, node.nowMs()));
+            unstarted.forEach(copy -> start(copy.erasure(), extent(copy, keys, List.of()), warnings));
             start(own.erasure(), extent, warnings);
             awaitHidden(copyIds);
         }
@@ -172,7 +178,19 @@ record NewErasure(
                         targets.get(0),
                         keys.all(),
                         searchEndMs - node.metadata().runtime().monotonicMs());
-        return new Plan(erasure, (int) topics.stream().filter(erasure::covers).count(), records, matches);
+        Optional<Tombstones> tombstones = topics.stream()
+                .filter(any -> request.tombstones())
+                .findFirst()
+                .map(topic ->
+                        new Tombstones(requireWritable(topic), keys.likelyStored(matches.matched(), matches.exact())));
+        return new Plan(erasure, (int) topics.stream().filter(erasure::covers).count(), records, matches, tombstones);
+    }
+
+    private TopicImage requireWritable(TopicImage topic) {
+        if (!authorizer.allowsOnTopic(caller, AclOperation.WRITE, topic.name())) {
+            throw Errors.TOPIC_AUTHORIZATION_FAILED.exception("tombstones require WRITE on topic " + topic.name());
+        }
+        return topic;
     }
 
     private static ErasureExtent extent(Plan plan, KeyForms keys, List<Long> copies) {
@@ -182,7 +200,8 @@ record NewErasure(
                 matches.records(),
                 matches.exact(),
                 keys.unmatched(matches.matched()).size(),
-                copies);
+                copies,
+                plan.tombstones().map(tombstones -> tombstones.keys().size()).orElse(0));
     }
 
     /** An application may have switched to a copy, so only a request that names it deletes records that no restore wrote. */
@@ -295,6 +314,7 @@ record NewErasure(
         require(
                 request.withinMs() >= 0 && request.withinMs() <= MAX_WITHIN_MS,
                 "the deadline of " + request.withinMs() + " ms is out of range; use at most 10 years");
+        require(!keys.isEmpty() || !request.tombstones(), "a tombstone needs a key; name the keys to erase");
         require(keys.isEmpty() || !request.prefixed(), "keys belong to one topic; name it instead of a prefix");
         require(
                 keys.size() <= ErasureDecisions.MAX_KEYS,
@@ -352,6 +372,10 @@ record NewErasure(
                     + "; keys match byte for byte, so compare those that a dry run names with the stored ones");
         }
 
+        if (extent.tombstones() > 0) {
+            warnings.add(
+                    "the tombstones keep the keys readable; once all consumers have passed them, erase the keys again without tombstones");
+        }
         RemoteStorageSettings storage = node.config().remoteStorage();
         long keptMs = (storage.backupIntervalMs() < 0 ? 0 : storage.backupRetentionMs()) + storage.deleteGraceMs();
         if (node.store().isPresent() && withinMs() < keptMs) {

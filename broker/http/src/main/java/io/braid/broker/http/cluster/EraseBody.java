@@ -28,13 +28,17 @@ final class EraseBody {
         Map<String, String> strings = new HashMap<>();
         Set<String> seen = new HashSet<>();
         List<byte[]> keys = List.of();
+        boolean tombstones = false;
         for (String field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
             require(
-                    Set.of("topic", "prefix", "keys", "deadline").contains(field),
-                    "unknown field " + field + "; use topic or prefix, and optionally keys and deadline");
+                    Set.of("topic", "prefix", "keys", "deadline", "tombstone").contains(field),
+                    "unknown field " + field + "; use topic or prefix, and optionally keys, tombstone and deadline");
             require(seen.add(field), field + " appears twice");
             if (field.equals("keys")) {
                 keys = readKeys(in);
+            } else if (field.equals("tombstone")) {
+                require(in.nextToken().isBoolean(), "tombstone must be true or false");
+                tombstones = in.getBooleanValue();
             } else {
                 require(
                         in.nextToken() == JsonToken.VALUE_STRING
@@ -51,7 +55,8 @@ final class EraseBody {
                 prefixed,
                 keys,
                 seen.contains("deadline") ? withinMs(strings.get("deadline")) : 0,
-                dryRun);
+                dryRun,
+                tombstones);
     }
 
     /** Reads a body whose only field is the text of a key file. */

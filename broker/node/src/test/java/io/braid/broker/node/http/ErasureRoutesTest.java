@@ -101,6 +101,49 @@ class ErasureRoutesTest {
     }
 
     @Test
+    void tombstoneFollowsTheErasedRecordsUntilTheNextErasure() throws Exception {
+        create("leaving", Map.of("key.index", "true", "key.partitioner", "crc32"));
+        String topic = "/v1/topics/leaving";
+        JsonNode written =
+                http.post(topic + "/keys/ann", "{'value': 'private'}").json().at("/records/0");
+        String body = "{'topic': 'leaving', 'keys': ['ann', 'expired', 'ann'], 'tombstone': true}";
+        assertThat(http.post(PATH + "?dryRun", body).text()).contains("writes 2 tombstones", "keep the keys readable");
+        assertThat(http.get(topic + "/records").json().get("records")).hasSize(1);
+
+        String receipt = http.post(PATH, body).header("Location");
+
+        assertThat(http.get(receipt).json().path("tombstones").asInt()).isEqualTo(2);
+        JsonNode records = http.get(topic + "/records").json().get("records");
+        assertThat(records.findValuesAsText("key")).containsExactlyInAnyOrder("ann", "expired");
+        assertThat(records.findValues("value")).hasSize(2).allMatch(JsonNode::isNull);
+        JsonNode history = await().until(() -> http.get(topic + "/keys/ann"), reply -> reply.status() == 200)
+                .json()
+                .get("records");
+        assertThat(history).hasSize(1);
+        assertThat(history.at("/0/partition")).isEqualTo(written.get("partition"));
+        assertThat(history.at("/0/offset").asLong())
+                .isGreaterThan(written.get("offset").asLong());
+
+        assertThat(http.post(PATH, body.replace("true", "false")).json().has("tombstones"))
+                .isFalse();
+        assertThat(http.get(topic + "/records").json().get("records")).isEmpty();
+    }
+
+    @Test
+    void rejectedTombstonePreventsTheErasure() throws Exception {
+        create("strict", Map.of("key.partitioner", "murmur2", "max.message.bytes", "200"));
+        http.post("/v1/topics/strict/records", "{'key': 'ann', 'value': 'kept'}");
+
+        TestHttpClient.Reply reply =
+                http.post(PATH, "{'topic': 'strict', 'keys': ['ann', '" + "k".repeat(200) + "'], 'tombstone': true}");
+
+        assertThat(reply.text())
+                .contains("has not started", "MESSAGE_TOO_LARGE")
+                .doesNotContain("kkk");
+        assertThat(http.get("/v1/topics/strict/records").text()).contains("kept");
+    }
+
+    @Test
     void keysAreReadFromTheTextOfAFile() throws Exception {
         String path = "/v1/erasure-keys";
         String table = "{\"text\": \"Name;ID\\r\\nDoe, Z; zoë\\r\\n\"}";
@@ -135,6 +178,15 @@ class ErasureRoutesTest {
                 .containsExactly(1, 2, 0);
         assertThat(http.get("/v1/topics/encoded/records?from=earliest").json().findValuesAsText("value"))
                 .containsExactly("kept", "kept");
+
+        http.send("PATCH", "/v1/topics/encoded", "{'settings': {'key.partitioner': 'murmur2'}}");
+        assertThat(http.post(PATH, "{'topic': 'encoded', 'keys': [4712, 4713], 'tombstone': true}")
+                        .json()
+                        .path("tombstones")
+                        .asInt())
+                .isEqualTo(4);
+        assertThat(http.get("/v1/topics/encoded/records").json().findValues("decodedKey"))
+                .hasSize(4);
     }
 
     @ParameterizedTest
@@ -187,6 +239,9 @@ class ErasureRoutesTest {
                 "'topic':'t','keys':[1.5]",
                 "'topic':'t','keys':[{'base64':'?'}]",
                 "'topic':'t','deadline':'25'",
+                "'topic':'t','tombstone':true",
+                "'topic':'t','keys':['a'],'tombstone':1",
+                "'topic':'t','keys':['a'],'tombstone':true",
                 "'topic':'t','prefix':'t'",
                 "'topic':'t*'",
                 "'prefix':''",
