@@ -1,6 +1,7 @@
 package io.braid.protocol;
 
 import io.braid.protocol.fetch.CorruptionTag;
+import io.braid.protocol.fetch.GivenUpTag;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
 import io.braid.protocol.message.ShareExtensions;
@@ -143,6 +144,7 @@ public class FrameReadable implements Readable {
                 || tag == AppendCondition.EPOCH_TAG
                 || tag == KeyCondition.TAG
                 || tag == CorruptionTag.TAG
+                || tag == GivenUpTag.TAG
                 || tag == DeletionCondition.TAG
                 || tag == KeyPlacementTag.TAG
                 || tag == StreamStatus.TAG

@@ -13,6 +13,7 @@ import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -112,6 +113,31 @@ class LostSegmentTest {
         });
     }
 
+    /** Reads a topic whose offset 1 is given up, by partition and by a scan. */
+    private static void assertReadsReportTheLoss(TestNode node, String topic) throws Exception {
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
+        String records = "/v1/topics/" + topic + "/records?from=";
+        String scan = "scan.AAAB"; // the start of all shards
+        for (String from : List.of("earliest", "1", "last:2", scan)) {
+            WAIT.untilAsserted(() -> assertThat(http.get(records + from).text()).contains("RECORDS_LOST", "\"last\""));
+            var follow =
+                    http.request(records + from, "accept", "text/event-stream").build();
+            try (var lines = http.client()
+                    .send(follow, HttpResponse.BodyHandlers.ofLines())
+                    .body()) {
+                assertThat(lines.takeWhile(line -> !line.contains("\"last\"")).toList())
+                        .as(from)
+                        .anyMatch(line -> line.contains("RECORDS_LOST"));
+            }
+            String end = http.get(records + from).json().get("cursor").asText();
+            assertThat(http.get(records + end).text()).contains("\"end\":true").doesNotContain("warnings");
+        }
+        assertThat(http.get(records + "2").text()).doesNotContain("warnings");
+        var first = http.get(records + "earliest&limit=1").json();
+        assertThat(first.has("warnings")).isFalse();
+        assertThat(http.get(records + first.get("cursor").asText()).text()).contains("RECORDS_LOST");
+    }
+
     private static void assertPartialCopy(TestNode node) {
         TestHttpClient http = new TestHttpClient(node.adminAddress());
         WAIT.untilAsserted(() ->
@@ -182,6 +208,7 @@ class LostSegmentTest {
 
             giveUp(node);
             assertPartialUpToTheGap(node);
+            assertReadsReportTheLoss(node, "t");
         }
 
         try (TestNode node = start()) {
@@ -218,6 +245,8 @@ class LostSegmentTest {
             BackupSupport.create(node);
             braid(node, "topics restore t --to copy");
             assertPartialCopy(node);
+            assertReadsReportTheLoss(node, "t");
+            assertReadsReportTheLoss(node, "copy");
         }
     }
 
@@ -234,6 +263,7 @@ class LostSegmentTest {
             WAIT.untilAsserted(() -> assertThat(get(standby, "/keys/last")).contains("\"offset\":2"));
             assertThat(get(standby, "/keys/first")).contains("\"offset\":0", "\"partial\":true");
             assertThat(read(standby, "t", 0)).isEqualTo(Map.of(0L, "first", 2L, "last"));
+            assertReadsReportTheLoss(standby, "t");
         }
     }
 

@@ -9,10 +9,12 @@ import io.braid.log.segment.Segment;
 import io.braid.log.segment.SegmentFile;
 import io.braid.log.segment.SegmentSet;
 import io.braid.log.sorted.SegmentManifest;
+import io.braid.log.table.PartitionKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A snapshot of a log's entries, addressed by LSN. Immutable and thread-safe. */
@@ -98,6 +100,11 @@ public final class EntryView {
     /** See {@link LostSegments#check}. */
     void checkLost(SegmentManifest.Lost ordinals, LogOrderReader.Topics topics) throws IOException {
         lost.orElseThrow().check(ordinals, topics);
+    }
+
+    /** Returns the last offset that an operator has given up in each partition. Retention may have passed it. */
+    public Map<PartitionKey, Long> givenUp() {
+        return set.givenUp();
     }
 
     CompactedSet compacted() {

@@ -366,7 +366,7 @@ public final class PartitionView implements ReadableRecords {
         return mayLackRecords() ? lookup(view -> view.losses().missing()) : List.of();
     }
 
-    /** Returns the last offset that an operator has given up, or -1 if there is none from the log start offset on. */
+    @Override
     public long lastGivenUp() {
         long last = set.lastGivenUp(index.key());
         return last < logStartOffset ? -1 : last;

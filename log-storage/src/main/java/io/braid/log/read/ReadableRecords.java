@@ -62,4 +62,9 @@ public interface ReadableRecords {
      * is none. May block.
      */
     int leaderEpochAt(long offset) throws IOException;
+
+    /** Returns the last offset that an operator has given up, or -1 if there is none from the log start offset on. */
+    default long lastGivenUp() {
+        return -1;
+    }
 }

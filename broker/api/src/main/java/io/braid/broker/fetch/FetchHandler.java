@@ -16,6 +16,7 @@ import io.braid.broker.view.TopicNames;
 import io.braid.protocol.MetadataVersionTag;
 import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.fetch.FetchKey;
+import io.braid.protocol.fetch.GivenUpTag;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.RequestContext;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -400,6 +401,12 @@ public final class FetchHandler implements ApiHandler {
             data.setHighWatermark(p.highWatermark())
                     .setLastStableOffset(p.lastStableOffset())
                     .setLogStartOffset(p.logStartOffset());
+            long givenUp = data.records().sizeInBytes() > 0 && ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION
+                    ? p.lastGivenUp()
+                    : -1;
+            if (givenUp >= 0 && givenUp >= p.fetchOffset()) {
+                GivenUpTag.add(data, givenUp);
+            }
         } else {
             data.setErrorCode(ClientSoftware.of(ctx.connection()).fetchError(data.errorCode()));
         }

@@ -379,6 +379,10 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
         return source.logStartOffset(this);
     }
 
+    long lastGivenUp() {
+        return snapshot.view().isPresent() ? snapshot.view().get().lastGivenUp() : -1;
+    }
+
     long lastStableOffset() {
         return source.lastStableOffset(this);
     }

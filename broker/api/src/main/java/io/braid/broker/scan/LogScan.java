@@ -10,6 +10,7 @@ import io.braid.log.read.OrderedBatch;
 import io.braid.log.read.SegmentSpan;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.scan.Matches;
 import io.braid.protocol.scan.NamedPartition;
@@ -18,6 +19,7 @@ import io.braid.protocol.scan.ShardPosition;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -48,6 +50,7 @@ final class LogScan {
     private ScannedBatches batches;
     private Errors error = Errors.NONE;
     private boolean backsOff;
+    private boolean hasGivenUp;
     /** The selection's expiry stamp for the requested offset, or -1 unless a read has needed it. */
     private long expiryStamp = -1;
 
@@ -142,6 +145,9 @@ final class LogScan {
     boolean read(ScanShares shares, boolean mayBlock) {
         try (LogStarts.Reader starts = committed.log().starts().reader()) {
             LogOrderReader.Sink sink = batch -> take(batch, starts, shares);
+            if (mayBlock || committed.log().starts() == LogStarts.ZERO) {
+                findGivenUp(starts);
+            }
             if (!mayBlock) {
                 boolean[] erased = {false};
                 LogOrderReader.Sink untilErased = batch -> {
@@ -181,6 +187,19 @@ final class LogScan {
             stop(e instanceof CorruptBatchException ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR);
         }
         return true;
+    }
+
+    private void findGivenUp(LogStarts.Reader starts) throws IOException {
+        for (Map.Entry<PartitionKey, Long> last : entries.givenUp().entrySet()) {
+            PartitionKey key = last.getKey();
+            hasGivenUp |=
+                    selection.includes(key) && last.getValue() >= starts.of(key.idMsb(), key.idLsb(), key.partition());
+        }
+    }
+
+    /** Returns whether a selected partition has given-up records, anywhere in the log. */
+    boolean hasGivenUp() {
+        return hasGivenUp;
     }
 
     private void stop(Errors reason) {

@@ -9,6 +9,7 @@ import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.TopicRanges;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.scan.PatternRoute;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ScanFetchRequest;
@@ -36,6 +37,8 @@ final class SelectionScan {
     /** Null before the first check. */
     private ReaderTrails.Reader reader;
 
+    private ClusterImage checked = ClusterImage.EMPTY;
+
     /** Null unless the request selects a pattern. */
     private PatternSelector pattern;
 
@@ -49,6 +52,7 @@ final class SelectionScan {
     void check(ScanService service, ScanConnection connection, Caller caller, ClusterImage image) {
         if (error == Errors.NONE) {
             reader = connection.reader();
+            checked = image;
             error = request.pattern().isEmpty()
                     ? checkTopic(service, connection, caller, image)
                     : checkPattern(service, connection, caller, image);
@@ -114,6 +118,15 @@ final class SelectionScan {
         return pattern == null ? "topic=" + name : "pattern=" + request.pattern();
     }
 
+    /** Returns whether the request names a partition's topic, and selects the partition. */
+    boolean includes(PartitionKey key) {
+        return key.topicId().equals(request.topicId()) && request.partitions().contains(key.partition());
+    }
+
+    int forcedEpoch(int shardId) {
+        return checked.shardHistory(shardId).forcedEpoch();
+    }
+
     boolean hasMoved(int partition) {
         return moved.contains(partition);
     }
@@ -147,6 +160,12 @@ final class SelectionScan {
             shards.add(shard);
         }
         return new ScanFetchResponse.Result(
-                error, movedDigest, listed, shards, route, cursors.stream().anyMatch(ShardCursor::isOvertaken));
+                error,
+                movedDigest,
+                listed,
+                shards,
+                route,
+                cursors.stream().anyMatch(ShardCursor::isOvertaken),
+                cursors.stream().anyMatch(ShardCursor::passesLoss));
     }
 }

@@ -106,8 +106,13 @@ final class ShardCursor {
         return overtaken;
     }
 
+    /** Returns whether the pass may have skipped given-up records. They all precede the election that gave them up. */
+    boolean passesLoss() {
+        return scan != null && scan.hasGivenUp() && position.epoch() < selection.forcedEpoch(watch.shardId());
+    }
+
     boolean endsWait() {
-        return error != Errors.NONE || repositioned || overtaken || (scan != null && scan.endsWait());
+        return error != Errors.NONE || repositioned || overtaken || passesLoss() || (scan != null && scan.endsWait());
     }
 
     /** Filters the batches that were read before a move. A scan that has yet to read omits moved partitions itself. */

@@ -1,6 +1,8 @@
 package io.braid.broker.reader;
 
+import io.braid.log.table.FillerBatch;
 import io.braid.protocol.fetch.CorruptionTag;
+import io.braid.protocol.fetch.GivenUpTag;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.FetchedRecords;
 import java.io.EOFException;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
  * @param large a batch that is too large to decode; if present, {@code batches} is empty
  * @param logStart the log start offset, or -1 if it is unknown
  * @param end the last stable offset, or -1 if it is unknown
+ * @param givenUp see {@link GivenUpTag}
  */
 public record Fetched(
         int partition,
@@ -34,7 +37,8 @@ public record Fetched(
         Optional<Large> large,
         List<AbortedTransaction> aborted,
         long logStart,
-        long end) {
+        long end,
+        long givenUp) {
     /** The size limit for a batch and for a record. */
     public static final int MAX_BYTES = 8 << 20;
 
@@ -73,7 +77,8 @@ public record Fetched(
                 isLarge ? Optional.of(Large.of(copy)) : Optional.empty(),
                 response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
                 response.logStartOffset(),
-                response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN);
+                response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN,
+                GivenUpTag.in(response));
     }
 
     /** A leader sends batches that were just written without verifying them, and readers of decoded records cannot. */
@@ -150,9 +155,18 @@ public record Fetched(
                         Optional.of(Large.of(batch)),
                         List.of(),
                         UNKNOWN,
+                        UNKNOWN,
                         UNKNOWN)
                 : new Fetched(
-                        partition, Errors.NONE, Optional.empty(), batch, Optional.empty(), List.of(), UNKNOWN, UNKNOWN);
+                        partition,
+                        Errors.NONE,
+                        Optional.empty(),
+                        batch,
+                        Optional.empty(),
+                        List.of(),
+                        UNKNOWN,
+                        UNKNOWN,
+                        UNKNOWN);
     }
 
     /** Returns the leader epoch of the last batch that starts below an offset, or -1. */
@@ -164,6 +178,29 @@ public record Fetched(
             epoch = BatchHeader.leaderEpoch(batches, at);
         }
         return epoch;
+    }
+
+    /** The offsets from the first that a forced election may have given up, to the end of the last. */
+    public record Loss(long first, long end) {}
+
+    /** Returns the fillers and gaps that a reader passes between two offsets, unless nothing was given up there. */
+    public Optional<Loss> lossIn(long from, long next) {
+        long first = Long.MAX_VALUE;
+        long last = -1;
+        long expected = from;
+        for (int at = batches.position();
+                at + BatchHeader.SIZE <= batches.limit() && expected < next;
+                at += BatchHeader.sizeInBytes(batches, at)) {
+            long after = BatchHeader.lastOffset(batches, at) + 1;
+            boolean filler = FillerBatch.isMarker(batches, at);
+            long gapEnd = filler || BatchHeader.count(batches, at) == 0 ? after : BatchHeader.baseOffset(batches, at);
+            if (gapEnd > expected && (filler || expected <= givenUp)) {
+                first = Math.min(first, expected);
+                last = gapEnd;
+            }
+            expected = Math.max(expected, after);
+        }
+        return last < 0 ? Optional.empty() : Optional.of(new Loss(first, last));
     }
 
     public int sizeBytes() {

@@ -29,6 +29,7 @@ public final class Page {
             long end,
             long closedAt,
             long removedBelow,
+            long lostBelow,
             int heapBytes,
             Position fetchedAt,
             int epoch) {}
@@ -61,7 +62,7 @@ public final class Page {
     static Page empty(int partition, long requested, Position to, long logStart, long end) {
         long from = to.offset();
         return new Page(
-                new Origin(partition, logStart, end, -1, 0, OBJECT_BYTES, to, to.epoch()),
+                new Origin(partition, logStart, end, -1, 0, 0, OBJECT_BYTES, to, to.epoch()),
                 requested == SharedReader.LATEST ? from : requested,
                 from,
                 from,
@@ -103,6 +104,7 @@ public final class Page {
                         fetched.end(),
                         findClosure(fetched.batches(), next),
                         findRemoval(fetched.batches(), from, next),
+                        fetched.lossIn(from, next).map(Fetched.Loss::end).orElse(0L),
                         heapBytes,
                         start,
                         epoch < 0 ? Position.NO_EPOCH : Math.max(epoch, start.epoch())),
@@ -203,6 +205,11 @@ public final class Page {
     /** Returns whether an erasure or compaction may have removed records from the range. Meaningless for a view. */
     public boolean lacksRecords() {
         return from < Math.min(next, origin.removedBelow());
+    }
+
+    /** Returns whether the range may have had records that a forced election has given up. */
+    public boolean passesLoss() {
+        return from < Math.min(next, origin.lostBelow());
     }
 
     public boolean atEnd() {

@@ -144,7 +144,9 @@ final class Tail {
     }
 
     private void publishByKey(Page page, Map<ByteBuffer, Set<Subscription>> byKey, List<Subscription> affected) {
-        if (!page.oversized().isEmpty() || page.records().stream().anyMatch(Tail::hasEncodedKey)) {
+        if (!page.oversized().isEmpty()
+                || page.passesLoss()
+                || page.records().stream().anyMatch(Tail::hasEncodedKey)) {
             byKey.forEach((key, ofKey) -> offer(ofKey, page, candidates(page, key), affected));
             return;
         }

@@ -103,4 +103,9 @@ final class UnerasedRecords implements ReadableRecords {
     public int leaderEpochAt(long offset) throws IOException {
         return stored.leaderEpochAt(offset);
     }
+
+    @Override
+    public long lastGivenUp() {
+        return stored.lastGivenUp();
+    }
 }

@@ -161,6 +161,9 @@ final class PartitionFeed implements EventFeed {
                     query.epochs().offsetsText(positions) + epochs,
                     Set.of(overtaken ? ScanWarning.RECORDS_DELETED : ScanWarning.LOG_TRUNCATED));
         }
+        if (page.passesLoss()) {
+            chunk.addWarnings(query.epochs().offsetsText(positions) + epochs, Set.of(ScanWarning.RECORDS_LOST));
+        }
         EventChunk.Ids ids = chunk.ids(
                 Positions.Template.of(positions, partition, query.epochs().packs(positions)), epochs);
         for (Record record : page.records()) {

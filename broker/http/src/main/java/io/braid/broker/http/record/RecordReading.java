@@ -7,6 +7,7 @@ import io.braid.broker.reader.Fetched;
 import io.braid.broker.reader.RecordScan;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +57,11 @@ final class RecordReading {
     private boolean fromStart;
     private boolean overQuota;
     private boolean atCorruption;
-    private Set<ScanWarning> warnings = Set.of();
+    private final Set<ScanWarning> warnings = EnumSet.noneOf(ScanWarning.class);
+
+    /** The first offset that may have been given up, for each partition in which a fetch has passed one. */
+    private final Map<Integer, Long> losses = new TreeMap<>();
+
     private int nextBytes = FIRST_BYTES;
     private int lastEpoch = -1;
     /** The state that the previous page has left, or null. */
@@ -202,7 +207,7 @@ final class RecordReading {
     private CompletableFuture<Response> resolveAndRead() {
         return inTurn(() -> range(source, query.start(), query.partitions()).thenCompose(range -> {
             fromStart = range.fromStart();
-            warnings = query.start().warningsAt(range.from());
+            warnings.addAll(query.start().warningsAt(range.from()));
             merge = new RecordMerge(range.from(), range.ends());
             return step();
         }));
@@ -350,7 +355,7 @@ final class RecordReading {
             RecordSource.check(source.topic(), fetched);
             // A view reports deleted records as a log start offset of one more than the fetch offset.
             if (source.topic().isView() && fetched.logStart() > (query.start().resumes() ? 0 : 1)) {
-                warnings = Set.of(ScanWarning.RECORDS_DELETED);
+                warnings.add(ScanWarning.RECORDS_DELETED);
             }
             scannedBytes += fetched.sizeBytes();
             long from = wanted.getOrDefault(fetched.partition(), Long.MAX_VALUE);
@@ -361,6 +366,7 @@ final class RecordReading {
                     record -> buffer(partition, record, share),
                     (offset, timestampMs, size) -> merge.add(StoredRecord.large(partition, offset, timestampMs, size)));
             merge.markScanned(partition, next);
+            fetched.lossIn(from, next).ifPresent(loss -> losses.putIfAbsent(partition, loss.first()));
             int epoch = fetched.epochBelow(next);
             epochChanged |= epoch != lastEpoch;
             lastEpoch = Math.max(lastEpoch, epoch);
@@ -385,13 +391,16 @@ final class RecordReading {
     private CompletableFuture<Response> toResponse() {
         Map<Integer, Long> next = merge.positions();
         String epochs = query.epochs().suffix(next);
+        if (losses.entrySet().stream().anyMatch(loss -> next.get(loss.getKey()) > loss.getValue())) {
+            warnings.add(ScanWarning.RECORDS_LOST);
+        }
         var coverage = new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings);
         // An ETag has the epoch of its page's last record, which may precede the last fetched batch.
         int epoch = source.topic().isView() || (continued != null && epochChanged) ? -1 : lastEpoch;
         if (continued != null) {
             continued.memory().close();
         }
-        if (!merge.atEnd()) {
+        if (!merge.atEnd() && losses.isEmpty()) { // the next page must find a loss itself
             slot.ifPresent(kept -> kept.keep(next, epochs, merge, epoch));
         }
         return page.toTaggedResponse(next, query.epochs().offsetsText(next) + epochs, coverage, epoch);

@@ -18,6 +18,9 @@ final class ScanFeed implements EventFeed {
     private ScanFetcher fetcher;
     private Set<ScanWarning> reported = Set.of();
 
+    /** The warnings that the client knows once it has the chunk that is being encoded. */
+    private Set<ScanWarning> pending = Set.of();
+
     private ScanFeed(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from) {
         this.source = source;
         this.query = query;
@@ -60,12 +63,14 @@ final class ScanFeed implements EventFeed {
 
     private EventChunk encode(ScanCursor before, LongConsumer charge) {
         EventChunk chunk = new EventChunk(query);
+        pending = reported;
         decoder.restartClock();
         // A move also changes the partition's epoch. If that discarded this chunk, the scan would forget the
         // partition's offset.
         if (progress.moved().size() > before.moved().size()) {
             chunk.markAsUnread();
         }
+        addNewWarnings(chunk); // so that a reader has them before it acts on a record
         for (Optional<Lane> lane = progress.oldest();
                 lane.isPresent() && !chunk.isUnread() && chunk.hasRoom() && decoder.hasTime();
                 lane = progress.oldest()) {
@@ -73,16 +78,25 @@ final class ScanFeed implements EventFeed {
                 chunk.addRecord(progress.cursor().text(query.epochs()), record);
                 return chunk.hasRoom();
             });
+            if (progress.hasLoss() && !pending.contains(ScanWarning.RECORDS_LOST)) {
+                addNewWarnings(chunk);
+            }
         }
-        Set<ScanWarning> warnings = progress.warnings();
-        if (!warnings.equals(reported)) {
-            chunk.addWarnings(progress.cursor().text(query.epochs()), warnings);
-        } else if (chunk.size() == 0 && !progress.cursor().equals(before)) {
+        addNewWarnings(chunk);
+        if (chunk.size() == 0 && !progress.cursor().equals(before)) {
             addPosition(chunk);
         }
         charge.accept(chunk.size() + heldBytes());
-        reported = warnings;
+        reported = pending;
         return chunk;
+    }
+
+    private void addNewWarnings(EventChunk chunk) {
+        Set<ScanWarning> warnings = progress.warnings();
+        if (!warnings.equals(pending)) {
+            pending = warnings;
+            chunk.addWarnings(progress.cursor().text(query.epochs()), warnings);
+        }
     }
 
     @Override

@@ -113,6 +113,9 @@ final class ScanFetcher {
         if (result.overtaken()) {
             progress.warn(ScanWarning.RECORDS_DELETED);
         }
+        if (result.lost()) {
+            progress.warn(ScanWarning.RECORDS_LOST);
+        }
         for (int i = 0; i < lanes.size(); i++) {
             ScanFetchResponse.Shard shard = result.shards().get(i);
             if (shard.error() == Errors.NONE) {
@@ -147,6 +150,7 @@ final class ScanFetcher {
             } else if (from > lane.offset() && lane.offset() > 0) {
                 progress.warn(ScanWarning.RECORDS_DELETED);
             }
+            fetched.lossIn(from, Long.MAX_VALUE).ifPresent(loss -> progress.warn(ScanWarning.RECORDS_LOST));
             receivedBytes += fetched.sizeBytes();
             lane.onResponse(from, fetched);
         } else if (fetched.error() != Errors.OFFSET_OUT_OF_RANGE) {

@@ -103,6 +103,11 @@ final class ScanProgress {
     void read(Lane lane, Predicate<StoredRecord> sink) {
         Lane.Batch batch = lane.first();
         int partition = batch.partition();
+        if (batch.data()
+                .lossIn(batch.from(), batch.end())
+                .isPresent()) { // a filler, such as that of a link or a restore
+            warn(ScanWarning.RECORDS_LOST);
+        }
         if (isTooOld(batch.timestampMs()) || (lane instanceof ShardLane && moved.containsKey(partition))) {
             lane.advance(batch.end());
             return;
@@ -157,6 +162,10 @@ final class ScanProgress {
         Set<ScanWarning> all = EnumSet.copyOf(warnings);
         lanes().filter(Lane::isEmpty).forEach(lane -> lane.obstacle().ifPresent(all::add));
         return all;
+    }
+
+    boolean hasLoss() {
+        return warnings.contains(ScanWarning.RECORDS_LOST);
     }
 
     long scannedRecords() {

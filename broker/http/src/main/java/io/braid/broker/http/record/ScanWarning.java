@@ -13,6 +13,7 @@ enum ScanWarning {
     RECORDS_REPEATED(
             "Earlier records may appear, because a partition has moved, the cluster has failed over, or the last record read was deleted."),
     RECORDS_DELETED("Records after the cursor were deleted before they were read."),
+    RECORDS_LOST("The read passes offsets whose records may have been lost, and given up in a forced election."),
     HISTORY_PARTIAL("Older records were deleted or lost, and some may have had the key."),
     LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist."),
     TOPIC_MISSING("The topic does not exist. Its records follow when it is created."),
