@@ -4,7 +4,9 @@ import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.fetch.GivenUpTag;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.message.ShareExtensions;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.LeaderEpochTag;
 import io.braid.protocol.stream.StreamStateTag;
 import io.braid.protocol.stream.StreamStatus;
@@ -143,6 +145,8 @@ public class FrameReadable implements Readable {
         if ((tag == AppendCondition.TAG && size == Long.BYTES)
                 || tag == AppendCondition.EPOCH_TAG
                 || tag == KeyCondition.TAG
+                || tag == KeyRequirement.TAG
+                || tag == CommandId.ORIGINAL_TAG
                 || tag == CorruptionTag.TAG
                 || tag == GivenUpTag.TAG
                 || tag == DeletionCondition.TAG
