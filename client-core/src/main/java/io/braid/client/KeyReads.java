@@ -8,6 +8,8 @@ import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
 import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyList;
+import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -36,11 +39,13 @@ public final class KeyReads implements KeyReader.Transport {
     private static final int SAMPLED_PARTITIONS = 256;
 
     private final ClusterClient cluster;
-    private final KeyQuery query;
+    private final String topic;
+    private final int partition;
 
-    private KeyReads(ClusterClient cluster, KeyQuery query) {
+    private KeyReads(ClusterClient cluster, String topic, int partition) {
         this.cluster = cluster;
-        this.query = query;
+        this.topic = topic;
+        this.partition = partition;
     }
 
     /**
@@ -51,20 +56,29 @@ public final class KeyReads implements KeyReader.Transport {
      * @param timeout the time after which no further request is sent
      */
     public static CompletableFuture<KeyResult> read(ClusterClient cluster, KeyQuery query, Duration timeout) {
-        KeyReads reads = new KeyReads(cluster, query);
-        return Futures.onLoop(cluster.eventLoop(), ClusterClient.CLOSED, result -> reads.start(timeout, result));
+        KeyReads reads = new KeyReads(cluster, query.topic(), query.partition());
+        return reads.onLoop(() -> KeyReader.read(query, reads, timeout.toMillis(), true));
     }
 
-    private void start(Duration timeout, CompletableFuture<KeyResult> result) {
-        CompletableFuture<KeyResult> read = KeyReader.read(query, this, timeout.toMillis(), true);
+    /** Like {@link #read}, for a page of keys. */
+    public static CompletableFuture<KeyList> list(ClusterClient cluster, KeyListQuery query, Duration timeout) {
+        KeyReads reads = new KeyReads(cluster, query.topic(), KeyQuery.ALL_PARTITIONS);
+        return reads.onLoop(() -> KeyReader.list(query, reads, timeout.toMillis(), true));
+    }
+
+    private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> read) {
+        return Futures.onLoop(cluster.eventLoop(), ClusterClient.CLOSED, result -> follow(read.get(), result));
+    }
+
+    private <T> void follow(CompletableFuture<T> read, CompletableFuture<T> result) {
         result.whenComplete((found, failure) -> read.cancel(false));
         read.whenComplete((found, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure instanceof KeyReadException known ? translate(known) : failure);
                 return;
             }
-            if (cluster.routing().topic(query.topic()).isEmpty()) {
-                cluster.use(query.topic());
+            if (cluster.routing().topic(topic).isEmpty()) {
+                cluster.use(topic);
             }
             result.complete(found);
         });
@@ -73,7 +87,7 @@ public final class KeyReads implements KeyReader.Transport {
     private ApiException translate(KeyReadException failure) {
         Errors error = failure.error();
         if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
-            return new TopicAuthorizationException(failure.getMessage(), Set.of(query.topic()));
+            return new TopicAuthorizationException(failure.getMessage(), Set.of(topic));
         }
         ApiException known = error.exception(failure.getMessage());
         boolean wasRetried = known instanceof RetriableException
@@ -86,10 +100,10 @@ public final class KeyReads implements KeyReader.Transport {
     @Override
     public List<Integer> guessLeaders(List<byte[]> keys) {
         RoutingTable table = cluster.routing();
-        List<Integer> leaders = table.topic(query.topic())
+        List<Integer> leaders = table.topic(topic)
                 .map(route -> partitions(route, keys)
-                        .filter(partition -> partition < route.partitionCount())
-                        .map(partition -> table.shardLeader(route, partition))
+                        .filter(index -> index < route.partitionCount())
+                        .map(index -> table.shardLeader(route, index))
                         .filter(leader -> leader != ShardTable.NONE)
                         .distinct()
                         .boxed()
@@ -99,11 +113,11 @@ public final class KeyReads implements KeyReader.Transport {
     }
 
     private IntStream partitions(TopicRoute route, List<byte[]> keys) {
-        if (query.partition() != KeyQuery.ALL_PARTITIONS) {
-            return IntStream.of(query.partition());
+        if (partition != KeyQuery.ALL_PARTITIONS) {
+            return IntStream.of(partition);
         }
         KeyPlacement placement = route.keyPlacement();
-        return placement.isHomeComplete()
+        return placement.isHomeComplete() && !keys.isEmpty()
                 ? keys.stream().mapToInt(placement::home)
                 : IntStream.range(0, SAMPLED_PARTITIONS);
     }
@@ -112,7 +126,7 @@ public final class KeyReads implements KeyReader.Transport {
     public CompletableFuture<ReadKeysResponse> send(ReadKeysRequest request) {
         return cluster.ask(
                         nowNs -> cluster.keyLink(request.broker(), nowNs),
-                        "the keys of topic " + query.topic(),
+                        "the keys of topic " + topic,
                         link -> send(link, request))
                 .exceptionallyCompose(failure -> Failures.cause(failure) instanceof TimeoutException unreachable
                         ? CompletableFuture.completedFuture(KeyReader.lost(unreachable.getMessage()))

@@ -1,5 +1,8 @@
 package io.braid.controller;
 
+import io.braid.image.TopicImage;
+import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -7,6 +10,9 @@ import java.util.stream.Stream;
  * config, and with it all configs of the topic. Stateless.
  */
 final class CommandLevels {
+    private static final Map<String, Short> KEY_LEVELS =
+            Map.of("flush", MetadataVersion.TOPIC_FLUSH, TopicImage.KEY_INDEX_HEADERS, MetadataVersion.INDEXED_HEADERS);
+
     private CommandLevels() {}
 
     static short of(Command.CreateTopics command) {
@@ -20,6 +26,9 @@ final class CommandLevels {
     }
 
     private static short ofKeys(Stream<String> keys) {
-        return keys.anyMatch("flush"::equals) ? MetadataVersion.TOPIC_FLUSH : MetadataVersion.MINIMUM;
+        return keys.map(KEY_LEVELS::get)
+                .filter(Objects::nonNull)
+                .max(Short::compare)
+                .orElse(MetadataVersion.MINIMUM);
     }
 }

@@ -31,6 +31,9 @@ public final class MetadataVersion {
     /** From this level on, a topic or a rule can set {@code flush}. */
     public static final short TOPIC_FLUSH = 17;
 
+    /** From this level on, a topic or a rule can set {@code key.index.headers}. */
+    public static final short INDEXED_HEADERS = 17;
+
     /** From this level on, an automatic unclean election needs the consent of all topics in its shard, instead of its pool. */
     public static final short UNCLEAN_TOPICS = 17;
 

@@ -24,6 +24,9 @@ public final class TopicImage {
     /** The config that marks a topic as created for keys, which removes its default time limit. */
     public static final String KEY_HISTORY = "key.history";
 
+    /** The config that names the indexed headers. */
+    public static final String KEY_INDEX_HEADERS = "key.index.headers";
+
     private final long idMsb;
     private final long idLsb;
     private final String name;

@@ -128,7 +128,7 @@ class KeyCopiesTest extends CompactedLog {
         append(0, batch);
         settle();
 
-        KeyRecord record = last("a").toRecord(3, 0);
+        KeyRecord record = last("a").toRecord(3, 0, null);
 
         assertThat(record.timestampMs()).isEqualTo(77);
         assertThat(record.value()).isEqualTo(bytes("v"));

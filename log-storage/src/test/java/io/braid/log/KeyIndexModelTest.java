@@ -15,6 +15,7 @@ import io.braid.log.state.StateBudget;
 import io.braid.log.state.WouldBlockException;
 import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
+import io.braid.protocol.keys.KeyRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +26,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("integration")
 class KeyIndexModelTest {
     private static final int STEPS = 700;
+    private static final List<String> HEADERS = List.of("customer", "type", "größe");
     private static final int[] PARTITIONS = {0, 1, 300, PartitionKey.FIRST_MOVED};
     private static final List<Compression> CODECS = List.of(
             Compression.NONE,
@@ -62,6 +69,7 @@ class KeyIndexModelTest {
     private ArchivedShard shard;
     private long commitLsn;
     private int compared;
+    private int comparedHeaders;
 
     static IntStream seeds() {
         int first = Integer.getInteger("keys.first", 0);
@@ -89,12 +97,15 @@ class KeyIndexModelTest {
                 step(shard.replicas.get(random.nextInt(2)));
             }
             assertThat(compared).as("comparisons").isPositive();
+            assertThat(comparedHeaders).as("comparisons of headers").isPositive();
             Arrays.stream(topics).forEach(topic -> keys.set(topic, Setting.INDEXED));
             shard.settle();
             for (ArchivedShard.Replica replica : shard.replicas) {
                 for (Uuid topic : topics) {
                     // A lookup may be the first to find a corrupt block.
-                    for (int attempt = 0; !compare(replica, topic, true); attempt++) {
+                    for (int attempt = 0;
+                            !compare(replica, topic, true) || !compareHeaders(replica, topic, true);
+                            attempt++) {
                         assertThat(attempt).as("attempts").isLessThan(5);
                         keys.settle(replica.log(), 20_000);
                     }
@@ -106,7 +117,12 @@ class KeyIndexModelTest {
     private Uuid create(long kind) {
         Uuid topic = new Uuid(kind, random.nextLong());
         keys.settings.put(topic, List.of(Setting.values()).get(random.nextInt(5) % 3));
+        keys.headers.put(topic, someHeaders());
         return topic;
+    }
+
+    private Set<String> someHeaders() {
+        return Set.copyOf(HEADERS.stream().filter(name -> random.nextInt(3) > 0).toList());
     }
 
     private void step(ArchivedShard.Replica replica) throws IOException {
@@ -128,6 +144,8 @@ class KeyIndexModelTest {
             topics[topic] = create(deleted.getMostSignificantBits());
         } else if (choice < 85) {
             keys.set(topics[topic], choice < 80 ? Setting.NOT_INDEXED : Setting.INDEXED);
+        } else if (choice < 91) {
+            keys.setHeaders(topics[topic], someHeaders());
         } else if (choice < 150) {
             work(replica, choice % 2 == 0);
         } else if (choice < 160) {
@@ -140,6 +158,7 @@ class KeyIndexModelTest {
         } else if (keys.of(topics[topic]) == Setting.INDEXED) {
             commit();
             compare(replica, topics[topic], choice % 3 > 0);
+            compareHeaders(replica, topics[topic], choice % 3 > 0);
         }
     }
 
@@ -159,7 +178,26 @@ class KeyIndexModelTest {
         String value = random.nextInt(8) == 0
                 ? null
                 : "v".repeat(random.nextInt(batch.size() < 9 && random.nextBoolean() ? 3000 : 100));
-        shard.leader.files.append(KeyedLog.batch(shard.leader.log(), topic, partition, codec, batch, value));
+        SimpleRecord[] records = batch.stream()
+                .map(key -> new SimpleRecord(
+                        1000,
+                        key == null ? null : KeyedLog.bytes(key),
+                        value == null ? null : KeyedLog.bytes(value),
+                        headers()))
+                .toArray(SimpleRecord[]::new);
+        shard.leader.files.append(KeyedLog.batch(shard.leader.log(), topic, partition, codec, records));
+    }
+
+    /** Includes repeated names, null values, long values with a common prefix, and too many values to index. */
+    private Header[] headers() {
+        Header[] headers = new Header[random.nextInt(300) == 0 ? 250 : random.nextInt(3)];
+        Arrays.setAll(headers, i -> {
+            int value = headers.length > 3 ? i : random.nextInt(12);
+            return new RecordHeader(
+                    HEADERS.get(random.nextInt(HEADERS.size())),
+                    value == 0 ? null : KeyedLog.bytes("x".repeat(value == 1 || value == 2 ? 600 : 0) + value));
+        });
+        return headers;
     }
 
     /** Moves a log start offset without committing that, so that an election may undo it. */
@@ -223,7 +261,7 @@ class KeyIndexModelTest {
         Random bounds = new Random(random.nextLong());
         try (KeyLookup lookup =
                 replica.log().keys(keys, replica.log().nextLsn(), false).open(topic, mayBlock)) {
-            List<byte[]> listed = list(lookup, 1 + bounds.nextInt(50));
+            List<byte[]> listed = list(lookup, bounds);
             for (int partition : PARTITIONS) {
                 Map<Long, Record> records = KeyedLog.records(replica.files, topic, partition);
                 for (var key : KeyedLog.byKey(records).entrySet()) {
@@ -248,15 +286,59 @@ class KeyIndexModelTest {
         }
     }
 
-    private static List<byte[]> list(KeyLookup lookup, int pageSize) throws IOException {
-        List<byte[]> listed = new ArrayList<>();
-        for (List<byte[]> page = lookup.keys(new byte[0], pageSize); !page.isEmpty(); ) {
-            listed.addAll(page);
-            byte[] last = page.get(page.size() - 1);
-            page = lookup.keys(Arrays.copyOf(last, last.length + 1), pageSize);
-        }
-        assertThat(listed).isSortedAccordingTo(Arrays::compareUnsigned);
+    private static List<byte[]> list(KeyLookup lookup, Random bounds) throws IOException {
+        List<byte[]> listed = KeyedLog.all(lookup.keys(new byte[0], new byte[0]));
+        assertThat(listed).isSortedAccordingTo(Arrays::compareUnsigned).doesNotHaveDuplicates();
+        String prefix = "k".repeat(bounds.nextInt(40));
+        byte[] from = KeyedLog.bytes("k".repeat(bounds.nextInt(40)) + bounds.nextInt(10));
+        assertThat(KeyedLog.all(lookup.keys(KeyedLog.bytes(prefix), from)))
+                .containsExactlyElementsOf(listed.stream()
+                        .filter(key -> Utils.utf8(key).startsWith(prefix) && Arrays.compareUnsigned(key, from) >= 0)
+                        .toList());
         return listed;
+    }
+
+    /** Returns false if a lookup was rejected. */
+    private boolean compareHeaders(ArchivedShard.Replica replica, Uuid topic, boolean mayBlock) throws IOException {
+        Random bounds = new Random(random.nextLong());
+        for (String name : new TreeSet<>(keys.headers(topic))) {
+            try (KeyLookup lookup =
+                    replica.log().keys(keys, replica.log().nextLsn(), false).open(topic, name, mayBlock)) {
+                for (int partition : PARTITIONS) {
+                    Map<Long, Record> records = KeyedLog.allRecords(replica.files, topic, partition);
+                    for (var value : byValue(records, name).entrySet()) {
+                        byte[] bytes = KeyedLog.bytes(value.getKey());
+                        compare(lookup, bytes, partition, value.getValue(), bounds);
+                        compareReferences(lookup.ascending(bytes, partition, 0), records);
+                    }
+                }
+                comparedHeaders++;
+            } catch (KeyIndexBuildingException | WouldBlockException e) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Map<String, List<Long>> byValue(Map<Long, Record> records, String name) {
+        Map<String, List<Long>> offsets = new TreeMap<>();
+        records.forEach((offset, record) -> Arrays.stream(record.headers())
+                .filter(header -> header.key().equals(name) && header.value() != null)
+                .forEach(header -> offsets.computeIfAbsent(Utils.utf8(header.value()), value -> new ArrayList<>())
+                        .add(offset)));
+        return offsets;
+    }
+
+    private static void compareReferences(KeyLookup.Offsets offsets, Map<Long, Record> records) throws IOException {
+        for (long offset = offsets.next(); offset != KeyLookup.END; offset = offsets.next()) {
+            Record record = records.get(offset);
+            if (record != null && offsets.copy() != null) {
+                KeyRecord copy = offsets.copy().toRecord(0, offset, offsets.recordKey());
+                assertThat(copy.key()).isEqualTo(Utils.toArray(record.key()));
+                assertThat(copy.value()).isEqualTo(Utils.toNullableArray(record.value()));
+                assertThat(copy.headers()).containsExactly(record.headers());
+            }
+        }
     }
 
     /** Readers trust the copies that compaction has not passed, and a key's last value if the index knows its successors. */
@@ -275,7 +357,7 @@ class KeyIndexModelTest {
                         .isTrue();
             } else if (copy != null) {
                 assertThat(Utils.toArray(record.key())).isEqualTo(key);
-                assertThat(copy.toRecord(0, offset).value()).isEqualTo(Utils.toNullableArray(record.value()));
+                assertThat(copy.toRecord(0, offset, null).value()).isEqualTo(Utils.toNullableArray(record.value()));
                 assertThat(copy.timestampMs()).isEqualTo(record.timestamp());
             }
             newest = false;

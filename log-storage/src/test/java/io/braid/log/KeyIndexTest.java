@@ -460,10 +460,12 @@ class KeyIndexTest extends CompactedLog {
             for (int key = 0; key < 300; key++) {
                 KeyLookup.Offsets offsets = lookup.ascending(bytes("k" + key), 0, 0);
                 assertThat(offsets.next()).isEqualTo(key);
-                assertThat(offsets.copy().toRecord(0, key).value()).isEqualTo(bytes("v".repeat(1000)));
+                assertThat(offsets.copy().toRecord(0, key, null).value()).isEqualTo(bytes("v".repeat(1000)));
             }
             assertThat(lookup.partitions(bytes("k7"))).containsExactly(0, PartitionKey.FIRST_MOVED);
-            assertThat(lookup.keys(bytes("k29"), 2)).containsExactly(bytes("k29"), bytes("k290"));
+            assertThat(KeyedLog.all(lookup.keys(bytes("k29"), bytes("k298"))))
+                    .containsExactly(bytes("k298"), bytes("k299"));
+            assertThat(lookup.hasLongKeys()).isTrue();
         }
         assertThat(offsets(TOPIC, "k7")).containsExactly(7L, 301L);
         assertThat(offsets(TOPIC, "long".repeat(200))).containsExactly(300L);

@@ -6,6 +6,7 @@ import io.braid.log.compact.Keyed;
 import io.braid.log.entry.EntryBatch;
 import io.braid.log.entry.EntryRun;
 import io.braid.log.keys.KeyIndexPolicy;
+import io.braid.log.keys.KeyIndexPolicy.Setting;
 import io.braid.log.keys.KeyLookup;
 import io.braid.log.remote.RemoteWaits;
 import io.braid.log.table.PartitionState;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /** The topic settings and the clock of key indexes, and the steps that a broker's threads would perform. */
 final class KeyedLog implements KeyIndexPolicy {
     final Map<Uuid, Setting> settings = new ConcurrentHashMap<>();
+    final Map<Uuid, Set<String>> headers = new ConcurrentHashMap<>();
     int hashBits = 32;
     long nowMs = 1_000_000;
 
@@ -47,6 +50,16 @@ final class KeyedLog implements KeyIndexPolicy {
         return settings.getOrDefault(topic, Setting.UNKNOWN);
     }
 
+    void setHeaders(Uuid topic, Set<String> names) {
+        headers.put(topic, names);
+        version.incrementAndGet();
+    }
+
+    @Override
+    public Set<String> headers(Uuid topic) {
+        return settings.get(topic) == Setting.INDEXED ? headers.getOrDefault(topic, Set.of()) : Set.of();
+    }
+
     @Override
     public long version() {
         return version.get();
@@ -60,11 +73,18 @@ final class KeyedLog implements KeyIndexPolicy {
     /** Returns a batch for the end of a partition, with a record for each key. */
     static EntryBatch batch(
             SharedLog log, Uuid topic, int partition, Compression codec, List<String> keys, String value) {
+        return batch(
+                log,
+                topic,
+                partition,
+                codec,
+                keys.stream().map(key -> Keyed.record(1000, key, value)).toArray(SimpleRecord[]::new));
+    }
+
+    static EntryBatch batch(SharedLog log, Uuid topic, int partition, Compression codec, SimpleRecord... records) {
         int row =
                 log.partitions().findOrAdd(topic.getMostSignificantBits(), topic.getLeastSignificantBits(), partition);
         int epoch = Math.max(0, log.lastEpoch());
-        SimpleRecord[] records =
-                keys.stream().map(key -> Keyed.record(1000, key, value)).toArray(SimpleRecord[]::new);
         EntryBatch entries = new EntryBatch();
         entries.addBatch(row, epoch, Keyed.batch(codec, log.partitions().nextOffset(row), epoch, records));
         return entries;
@@ -97,6 +117,14 @@ final class KeyedLog implements KeyIndexPolicy {
         return found;
     }
 
+    static List<byte[]> all(KeyLookup.Keys keys) throws IOException {
+        List<byte[]> found = new ArrayList<>();
+        for (byte[] key = keys.next(); key != null; key = keys.next()) {
+            found.add(key);
+        }
+        return found;
+    }
+
     /** Reads a whole partition, and returns the offsets of each key. */
     static Map<String, List<Long>> scan(LogFixture files, Uuid topic, int partition) throws IOException {
         return byKey(records(files, topic, partition));
@@ -111,6 +139,12 @@ final class KeyedLog implements KeyIndexPolicy {
 
     /** Reads a whole partition, and returns the records with a key by ascending offset. */
     static Map<Long, Record> records(LogFixture files, Uuid topic, int partition) throws IOException {
+        Map<Long, Record> records = allRecords(files, topic, partition);
+        records.values().removeIf(record -> !record.hasKey());
+        return records;
+    }
+
+    static Map<Long, Record> allRecords(LogFixture files, Uuid topic, int partition) throws IOException {
         Map<Long, Record> records = new TreeMap<>();
         PartitionState state = files.log
                 .tableSnapshot()
@@ -124,7 +158,7 @@ final class KeyedLog implements KeyIndexPolicy {
             at = state.nextOffset();
             for (var batch : MemoryRecords.readableRecords(batches).batches()) {
                 for (Record record : batch) {
-                    if (record.hasKey() && record.offset() >= state.logStartOffset()) {
+                    if (record.offset() >= state.logStartOffset()) {
                         records.put(record.offset(), record);
                     }
                 }

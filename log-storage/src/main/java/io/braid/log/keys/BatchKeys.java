@@ -5,6 +5,9 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -12,8 +15,13 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /** Adds the records of stored batches to a {@link KeyTail}. It needs constant memory for records of any size. Owned by one thread. */
 final class BatchKeys implements AutoCloseable {
-    /** A call reads this many keys even if the tail is full, so a batch that has only one LSN is never split. */
-    private static final int MIN_KEYS = 1 << 16;
+    /** A call reads this many records even if the tail is full, so a batch that has only one LSN is never split. */
+    private static final int MIN_RECORDS = 1 << 16;
+
+    /** A call adds one entry for all headers of a record once it has added this much, or the tail has this many entries. */
+    private static final int MAX_HEADERS_BYTES = 16 << 20;
+
+    private static final int MAX_HEADERS_ROWS = TailOrder.MAX_ROWS - 3 * MIN_RECORDS;
 
     /** A call stops copying records once it has added this much to a full tail. */
     private static final int MAX_EXCESS_BYTES = 4 << 20;
@@ -29,6 +37,8 @@ final class BatchKeys implements AutoCloseable {
 
     /** The largest decompressed batch that a caller reads without blocking. */
     private static final int MAX_INLINE_BYTES = 64 << 10;
+
+    private static final List<byte[]> ANY_TERM = List.of(new byte[0]);
 
     private final KeyHash hash;
     private final Decompressor decompressor;
@@ -58,7 +68,7 @@ final class BatchKeys implements AutoCloseable {
      * @return the offset to continue from, which is inside the batch if it has too many records
      * @throws IOException if the records are malformed, or their codec needs too much memory
      */
-    long add(Uuid topic, int partition, ByteBuffer batch, int at, long fromOffset) throws IOException {
+    long add(Uuid topic, Coverage parts, int partition, ByteBuffer batch, int at, long fromOffset) throws IOException {
         if (BatchHeader.isControl(batch, at)) {
             return BatchHeader.lastOffset(batch, at) + 1;
         }
@@ -67,22 +77,47 @@ final class BatchKeys implements AutoCloseable {
             long maxBytes = Math.max(tailLimit, tail.usedBytes() + MAX_EXCESS_BYTES);
             int maxCopyBytes = BatchHeader.count(batch, at) >= SHARED_BATCH ? MAX_COPY_BYTES : SMALL_BYTES;
             int number = tail.number(topic);
-            while (record.next()) {
+            long headersEnd = tail.usedBytes() + MAX_HEADERS_BYTES;
+            List<ByteBuffer> names = encodedNames(parts);
+            for (int added = 0; record.next(); ) {
                 int keyBytes = record.readVarint();
-                if (keyBytes < 0 || record.offset() < fromOffset) {
+                if ((keyBytes < 0 && names.isEmpty()) || record.offset() < fromOffset) {
                     continue;
                 }
-                if (tail.size() - before >= MIN_KEYS && isFull()) {
+                if (added++ >= MIN_RECORDS && isFull()) {
                     return record.offset();
                 }
-                long tag = Tags.tag(readName(record, keyBytes), partition);
+                long hashed = keyBytes < 0 ? 0 : readName(record, keyBytes);
                 int nameBytes = entry.position;
-                if (keyBytes <= Names.MAX_KEY_BYTES
+                boolean addsKey = keyBytes >= 0 && parts.keys();
+                boolean copies = addsKey
+                        && keyBytes <= Names.MAX_KEY_BYTES
                         && record.remaining() <= maxCopyBytes
-                        && tail.usedBytes() < maxBytes) {
+                        && tail.usedBytes() < maxBytes;
+                if (copies) {
                     RecordCopy.write(batch, at, record, entry);
                 }
-                tail.add(number, tag, record.offset(), entry, nameBytes);
+                if (addsKey) {
+                    tail.add(number, Tags.tag(hashed, partition), record.offset(), entry, nameBytes);
+                }
+                if (!names.isEmpty()) {
+                    Optional<List<byte[]>> terms = (copies ? copiedHeaders(nameBytes) : readHeaders(record))
+                            .flatMap(headers -> HeaderTerms.of(headers, names))
+                            .filter(found -> found.isEmpty()
+                                    || (tail.usedBytes() < headersEnd && tail.size() < MAX_HEADERS_ROWS));
+                    for (byte[] term : terms.orElse(ANY_TERM)) {
+                        entry.position = 0;
+                        entry.put(terms.isPresent() ? Names.HEADERS : Names.ANY_HEADER)
+                                .put(term, 0, term.length);
+                        KeyReference.write(piece, keyBytes, entry);
+                        tail.add(
+                                number,
+                                Tags.tag(hash.of(term, 0, term.length), partition),
+                                record.offset(),
+                                entry,
+                                1 + term.length);
+                    }
+                }
             }
             return BatchHeader.lastOffset(batch, at) + 1;
         } catch (WouldBlockException e) {
@@ -94,6 +129,27 @@ final class BatchKeys implements AutoCloseable {
                             + " is unreadable: " + e.getMessage(),
                     e);
         }
+    }
+
+    private static List<ByteBuffer> encodedNames(Coverage parts) {
+        return parts.headers().isEmpty()
+                ? List.of()
+                : parts.headers().stream().map(StandardCharsets.UTF_8::encode).toList();
+    }
+
+    /** Returns the headers of the entry's copy, or empty if the record was malformed. */
+    private Optional<ByteBuffer> copiedHeaders(int nameBytes) {
+        return entry.position == nameBytes
+                ? Optional.empty()
+                : Optional.of(new RecordCopy(entry.array, nameBytes, entry.position - nameBytes, false).headers());
+    }
+
+    /** Returns the headers of a record whose key has been read, or empty if they are too large. */
+    private static Optional<ByteBuffer> readHeaders(RecordStream record) throws IOException {
+        record.skipField();
+        return record.remaining() > HeaderTerms.MAX_BYTES
+                ? Optional.empty()
+                : Optional.of(ByteBuffer.wrap(record.readBytes(record.remaining())));
     }
 
     private RecordStream open(ByteBuffer batch, int at) throws IOException {

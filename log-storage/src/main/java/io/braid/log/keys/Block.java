@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * entry    length of the copy &lt;&lt; 2 | 2 if it starts a name | 1 if it starts a series                 all varints
  *          the length and the bytes of a new name
  *          the partition and the offset of a new series, or else the difference from the previous offset
- *          the {@link RecordCopy}, unless its length is 0
+ *          the {@link RecordCopy} or {@link KeyReference}, unless its length is 0
  * </pre>
  */
 final class Block {
@@ -120,6 +120,11 @@ final class Block {
     /** Returns null if only the log has the record. */
     RecordCopy copy(int row, boolean knowsSuccessors) {
         return copyBytes(row) == 0 ? null : new RecordCopy(bytes, copyAt(row), copyBytes(row), knowsSuccessors);
+    }
+
+    /** Returns the key in the {@link KeyReference} of a header's entry, or null. */
+    byte[] referencedKey(int row) {
+        return KeyReference.key(bytes, copyAt(row), copyBytes(row));
     }
 
     boolean hasName(int row, byte[] name) {

@@ -12,4 +12,9 @@ interface Candidates {
     default RecordCopy copy(long doubts) throws IOException {
         return null;
     }
+
+    /** Returns the key in the {@link KeyReference} of a header's entry that {@link #next} has returned, or null. */
+    default byte[] referencedKey() throws IOException {
+        return null;
+    }
 }

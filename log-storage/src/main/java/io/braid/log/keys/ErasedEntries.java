@@ -6,7 +6,9 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -49,7 +51,7 @@ final class ErasedEntries implements RunMerge.Filter {
             if (partitions.size() == MAX_CACHED_PARTITIONS) {
                 partitions.clear();
             }
-            rule = block.bytes[block.nameAt(row) + Names.TOPIC_BYTES] == Names.LONG_KEYS
+            rule = Names.space(block.bytes, block.nameAt(row)) == Names.LONG_KEYS
                     ? null
                     : partitions
                             .computeIfAbsent(
@@ -60,32 +62,42 @@ final class ErasedEntries implements RunMerge.Filter {
         if (rule == null || block.offset(row) >= rule.endOffset()) {
             return RunMerge.Verdict.KEEP;
         }
+        if (Names.isOfHeader(block.bytes, block.nameAt(row))) {
+            return judgeHeader(block, row);
+        }
         if (byHeaders && block.copyBytes(row) == 0) {
             index.addGap(topic); // Only the log knows whether the record is left, so a build decides.
             return RunMerge.Verdict.DROP;
         }
-        if (isErased(block, row)) {
+        byte[] key = Arrays.copyOfRange(block.bytes, block.nameAt(row) + Names.TERM_AT, block.nameEnd(row));
+        if (isErased(key, block.offset(row), block.copy(row, false))) {
             return RunMerge.Verdict.DROP;
         }
         rule = byHeaders ? rule : null; // The erasure of a key removes the start of its series.
         return RunMerge.Verdict.KEEP;
     }
 
-    /** Tests a batch that has only this record, without its value. */
-    private boolean isErased(Block block, int row) throws IOException {
-        RecordCopy copy = block.copy(row, false);
+    private RunMerge.Verdict judgeHeader(Block block, int row) throws IOException {
+        if (byHeaders || block.copyBytes(row) == 0) {
+            index.expect(topic, Set.of()); // Only the log knows whether the record is left, so a build decides.
+            return RunMerge.Verdict.DROP;
+        }
+        byte[] key = block.referencedKey(row);
+        return key != null && isErased(key, block.offset(row), null) ? RunMerge.Verdict.DROP : RunMerge.Verdict.KEEP;
+    }
+
+    /** Tests a batch that has only this record, without its value. The copy may be null. */
+    private boolean isErased(byte[] key, long offset, RecordCopy copy) throws IOException {
         ByteBuffer headers = copy == null ? NO_HEADERS.duplicate() : copy.headers();
-        int keyAt = block.nameAt(row) + Names.TERM_AT;
-        int keyBytes = block.nameEnd(row) - keyAt;
+        int keyBytes = key.length;
         // The attributes, both deltas and the null value take one byte each.
         int size = 4 + ByteUtils.sizeOfVarint(keyBytes) + keyBytes + headers.remaining();
         ByteBuffer batch = ByteBuffer.allocate(BatchHeader.SIZE + ByteUtils.sizeOfVarint(size) + size);
         ByteUtils.writeVarint(size, batch.position(BatchHeader.SIZE));
         ByteUtils.writeVarint(keyBytes, batch.put(new byte[3]));
-        ByteUtils.writeVarint(-1, batch.put(block.bytes, keyAt, keyBytes));
+        ByteUtils.writeVarint(-1, batch.put(key));
         batch.put(headers).clear();
         long timestampMs = copy == null ? -1 : copy.timestampMs();
-        long offset = block.offset(row);
         BatchHeader.write(batch, 0, batch.limit(), offset, -1, offset, timestampMs, timestampMs, 1);
         try (RecordStream record = RecordStream.ofStored(batch, 0, BufferSupplier.NO_CACHING)) {
             return record.next() && rule.test().isErased(record);

@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
@@ -91,11 +92,11 @@ final class IndexBuilds {
 
     private boolean scanning;
     private long gapsSeen;
-    private long unreadableBatches;
+    private long buildsNeeded;
     private long gapsAddedBefore;
     private long retries;
     private long retryAtMs = Long.MAX_VALUE;
-    private volatile long policyVersion;
+    private volatile long policyVersion = -1;
     private volatile boolean scanRequested = true;
     private volatile boolean busy;
     private volatile Build current;
@@ -149,8 +150,8 @@ final class IndexBuilds {
     }
 
     /** Builds one topic completely, unless that takes long. */
-    void buildIfSmall(Uuid topic, LogContents log, Decompressor decompressor) throws IOException {
-        Build build = new Build(index.claim(topic));
+    void buildIfSmall(Uuid topic, LogContents log, KeyIndexPolicy policy) throws IOException {
+        Build build = new Build(index.claim(topic, new Coverage(false, policy.headers(topic))));
         scanRequested = true; // The scan ends the claim if this method does not.
         try (TableReader tables = log.tables().reader()) {
             tables.forEachIn(
@@ -162,7 +163,7 @@ final class IndexBuilds {
             if (build.totalBytes <= INLINE_BYTES && build.claim.lsn() <= log.endLsn()) {
                 Deque<Build> one = new ArrayDeque<>(List.of(build));
                 while (!one.isEmpty()) {
-                    read(one, log, tables, decompressor, 0);
+                    read(one, log, tables, policy.decompressor(), 0);
                 }
             }
         }
@@ -173,8 +174,8 @@ final class IndexBuilds {
         if (!queue.isEmpty() || !claims.isEmpty()) {
             return true;
         }
-        if (index.unreadableBatches() != unreadableBatches) {
-            unreadableBatches = index.unreadableBatches();
+        if (index.buildsNeeded() != buildsNeeded) {
+            buildsNeeded = index.buildsNeeded();
             scanRequested = true;
         }
         if (!failures.isEmpty()) {
@@ -186,7 +187,10 @@ final class IndexBuilds {
             busy = true;
             scanning = true;
             scanRequested = false;
-            policyVersion = policy.version();
+            if (policy.version() != policyVersion) {
+                policyVersion = policy.version();
+                expectHeaders(policy);
+            }
             retries = failures.isEmpty() ? 0 : retries + 1;
             retryAtMs = Long.MAX_VALUE;
             gapsAddedBefore = index.gapsAdded();
@@ -197,8 +201,12 @@ final class IndexBuilds {
         while (scanning && claims.isEmpty() && !index.isStopped()) {
             List<Uuid> gaps = index.gapsAfter(scanned, MAX_QUEUED_TOPICS);
             for (Uuid topic : gaps) {
-                if (policy.of(topic) != KeyIndexPolicy.Setting.NOT_INDEXED) {
-                    claims.add(index.claim(topic));
+                KeyIndexPolicy.Setting setting = policy.of(topic);
+                Set<String> headers = policy.headers(topic);
+                if (setting == KeyIndexPolicy.Setting.UNKNOWN
+                        || (setting == KeyIndexPolicy.Setting.INDEXED
+                                && !index.coverage(topic).covers(headers))) {
+                    claims.add(index.claim(topic, new Coverage(false, headers)));
                 }
                 scanned = topic;
             }
@@ -206,10 +214,24 @@ final class IndexBuilds {
             scanning = gaps.size() == MAX_QUEUED_TOPICS;
         }
         for (Uuid topic : claims.isEmpty() ? conversion.next(policy, nowMs) : List.<Uuid>of()) {
-            claims.add(index.claim(topic));
+            claims.add(index.claim(topic, new Coverage(true, policy.headers(topic))));
         }
         busy = !claims.isEmpty();
         return busy;
+    }
+
+    /** Finds the large topics with new headers among the samples. The others wait for their next record or lookup. */
+    private void expectHeaders(KeyIndexPolicy policy) throws IOException {
+        for (Uuid topic : index.runs().stream()
+                .flatMap(run -> run.samples.stream())
+                .map(KeyRun.Sample::topic)
+                .distinct()
+                .toList()) {
+            Set<String> headers = policy.headers(topic);
+            if (!headers.isEmpty()) {
+                index.expect(topic, headers);
+            }
+        }
     }
 
     /** Reads some records from committed contents, and adds them to the index. */
@@ -316,7 +338,9 @@ final class IndexBuilds {
                 index.releaseProvisionally(build.claim);
             } else {
                 index.release(build.claim, true, log.endLsn());
-                conversion.onBuilt(build.claim.topic());
+                if (build.claim.missing().keys()) {
+                    conversion.onBuilt(build.claim.topic());
+                }
             }
             failures.remove(build.claim.topic());
             report(build, 100);
@@ -341,7 +365,9 @@ final class IndexBuilds {
         PartitionState state = tables.find(topic.getMostSignificantBits(), topic.getLeastSignificantBits(), partition);
         ByteBuffer batches = ByteBuffer.allocate(0);
         if (state != null) {
-            index.addDoubt(); // Compaction may overtake the build, or may have passed a gap.
+            if (build.claim.missing().keys()) {
+                index.addDoubt(); // Compaction may overtake the build, or may have passed a gap.
+            }
             PartitionView view = log.views().of(state);
             if (build.endOffset < 0) {
                 build.missing = view.missing();
@@ -358,7 +384,7 @@ final class IndexBuilds {
         }
         int at = 0;
         for (; at < batches.limit() && !keys.isFull(); at += BatchHeader.sizeInBytes(batches, at)) {
-            build.offset = keys.add(topic, partition, batches, at, build.offset);
+            build.offset = keys.add(topic, build.claim.missing(), partition, batches, at, build.offset);
         }
         if (batches.limit() == 0 || build.offset >= build.endOffset) {
             build.next++;

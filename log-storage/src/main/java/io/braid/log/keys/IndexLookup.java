@@ -3,14 +3,13 @@ package io.braid.log.keys;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.state.CorruptStateException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
 
@@ -21,6 +20,10 @@ final class IndexLookup implements KeyLookup {
     private final OpenIndex index;
     private final long purges;
     private final Uuid topic;
+
+    /** Null in a lookup of keys. */
+    private final byte[] header;
+
     private final List<KeyTail> tails;
     private final List<RunLookup> runs = new ArrayList<>();
     private final List<HashRunLookup> hashRuns = new ArrayList<>();
@@ -35,7 +38,9 @@ final class IndexLookup implements KeyLookup {
     };
 
     /** @throws SegmentDeletedException if a merge has closed one of the runs */
-    IndexLookup(OpenIndex index, OpenIndex.State state, Uuid topic, boolean mayBlock) throws SegmentDeletedException {
+    IndexLookup(OpenIndex index, OpenIndex.State state, Uuid topic, String header, boolean mayBlock)
+            throws SegmentDeletedException {
+        this.header = header.isEmpty() ? null : header.getBytes(StandardCharsets.UTF_8);
         this.index = index;
         this.purges = state.purges();
         this.topic = topic;
@@ -54,26 +59,58 @@ final class IndexLookup implements KeyLookup {
         }
     }
 
-    @Override
-    public int[] partitions(byte[] key) throws IOException {
-        long hashed = index.hash().of(key, 0, key.length);
-        byte[] name = Names.ofKey(topic, key, hashed);
-        long wide = index.hash().wide(name, name.length);
-        IntArrayList found = new IntArrayList();
+    /** A name with the hashes by which tails and filters find it. */
+    private final class Term {
+        final byte[] name;
+        final long hashed;
+        final long wide;
+
+        Term(byte space, byte[] term) {
+            hashed = index.hash().of(term, 0, term.length);
+            name = space == Names.KEYS ? Names.ofKey(topic, term, hashed) : Names.of(topic, space, term);
+            wide = index.hash().wide(name, name.length);
+        }
+
+        List<HashRunLookup> hashRuns() {
+            return Names.isOfHeader(name, 0) ? List.of() : hashRuns;
+        }
+    }
+
+    private List<Term> termsOfKey(byte[] key) {
+        return List.of(new Term(Names.KEYS, key));
+    }
+
+    private List<Term> terms(byte[] keyOrValue) {
+        return header == null
+                ? termsOfKey(keyOrValue)
+                : List.of(
+                        new Term(Names.HEADERS, Names.headerTerm(ByteBuffer.wrap(header), ByteBuffer.wrap(keyOrValue))),
+                        new Term(Names.ANY_HEADER, new byte[0]));
+    }
+
+    private void addPartitions(Term term, IntArrayList found) throws IOException {
         try {
             for (RunLookup run : runs) {
-                if (run.mayContain(name, wide)) {
-                    run.addPartitions(name, found);
+                if (run.mayContain(term.name, term.wide)) {
+                    run.addPartitions(term.name, found);
                 }
             }
-            for (HashRunLookup run : hashRuns) {
-                run.addPartitions(hashed, found);
+            for (HashRunLookup run : term.hashRuns()) {
+                run.addPartitions(term.hashed, found);
             }
         } catch (CorruptStateException e) {
             throw rebuilding();
         }
         for (KeyTail tail : tails) {
-            tail.chain(topic, hashed, mayBlock).addPartitions(found);
+            tail.chain(topic, term.hashed, mayBlock).addPartitions(found);
+        }
+    }
+
+    @Override
+    public int[] partitions(byte[] key) throws IOException {
+        IntArrayList found = new IntArrayList();
+        for (Term term : terms(key)) {
+            addPartitions(term, found);
         }
         int[] sorted = found.toIntArray();
         Arrays.sort(sorted);
@@ -87,62 +124,72 @@ final class IndexLookup implements KeyLookup {
     }
 
     @Override
-    public List<byte[]> keys(byte[] from, int limit) throws IOException {
+    public Keys keys(byte[] prefix, byte[] from) throws IOException {
+        return list(Names.KEYS, prefix, from);
+    }
+
+    @Override
+    public boolean hasLongKeys() throws IOException {
+        return list(Names.LONG_KEYS, new byte[0], new byte[0]).next() != null;
+    }
+
+    private Keys list(byte space, byte[] prefix, byte[] from) throws IOException {
         if (!hashRuns.isEmpty()) {
             throw rebuilding();
         }
-        byte[] start = Names.of(topic, Names.KEYS, from);
-        NavigableSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
-        Consumer<byte[]> collector = key -> {
-            if (Arrays.compareUnsigned(key, from) >= 0 && first.add(key) && first.size() > limit) {
-                first.pollLast();
+        NameMerge names =
+                new NameMerge(runs, tails, Names.of(topic, space, prefix), Names.of(topic, space, from), mayBlock);
+        return () -> {
+            try {
+                byte[] name = names.next();
+                return name == null ? null : Arrays.copyOfRange(name, Names.TERM_AT, name.length);
+            } catch (CorruptStateException e) {
+                throw rebuilding();
             }
         };
-        for (KeyTail tail : tails) {
-            tail.forEachKey(topic, mayBlock, collector);
-        }
-        try {
-            for (RunLookup run : runs) {
-                run.addNames(
-                        start, limit, name -> collector.accept(Arrays.copyOfRange(name, Names.TERM_AT, name.length)));
-            }
-        } catch (CorruptStateException e) {
-            throw rebuilding();
-        }
-        return List.copyOf(first);
+    }
+
+    @Override
+    public boolean hasLater(byte[] key, int storedAs, long offset) throws IOException {
+        return offsets(termsOfKey(key), storedAs, offset + 1, true).next() != END;
     }
 
     @Override
     public Offsets ascending(byte[] key, int storedAs, long fromOffset) {
-        return offsets(key, storedAs, Math.max(0, fromOffset), true);
+        return withCopies(offsets(terms(key), storedAs, Math.max(0, fromOffset), true), storedAs);
     }
 
     @Override
     public Offsets descending(byte[] key, int storedAs, long endOffset) {
-        return offsets(key, storedAs, Math.max(0, endOffset), false);
+        return withCopies(offsets(terms(key), storedAs, Math.max(0, endOffset), false), storedAs);
     }
 
-    private Offsets offsets(byte[] key, int storedAs, long bound, boolean ascending) {
-        long hashed = index.hash().of(key, 0, key.length);
-        byte[] name = Names.ofKey(topic, key, hashed);
-        long wide = index.hash().wide(name, name.length);
-        long tag = Tags.tag(hashed, storedAs);
+    private Offsets withCopies(Union entries, int storedAs) {
+        return header == null ? entries : new Referenced(entries, storedAs);
+    }
+
+    private Union offsets(List<Term> terms, int storedAs, long bound, boolean ascending) {
         long unbounded = ascending ? 0 : Long.MAX_VALUE;
-        Union union = new Union(tails.size() + runs.size() + hashRuns.size(), ascending);
-        for (KeyTail tail : tails) {
-            KeyTail.Chain chain = tail.chain(topic, hashed, mayBlock);
-            union.add(ascending ? chain.ascending(name, tag, bound) : chain.descending(name, tag, bound), unbounded);
-        }
-        for (RunLookup lookup : runs) {
-            KeyRun run = lookup.run;
-            if (ascending ? run.maxOffset >= bound : run.minOffset < bound) {
+        Union union = new Union(terms.size() * (tails.size() + runs.size()) + hashRuns.size(), ascending);
+        for (Term term : terms) {
+            long tag = Tags.tag(term.hashed, storedAs);
+            for (KeyTail tail : tails) {
+                KeyTail.Chain chain = tail.chain(topic, term.hashed, mayBlock);
                 union.add(
-                        lookup.candidates(name, wide, storedAs, bound, ascending),
-                        ascending ? run.minOffset : run.maxOffset);
+                        ascending ? chain.ascending(term.name, tag, bound) : chain.descending(term.name, tag, bound),
+                        unbounded);
             }
-        }
-        for (HashRunLookup run : hashRuns) {
-            union.add(ascending ? run.ascending(tag, bound) : run.descending(tag, bound), unbounded);
+            for (RunLookup lookup : runs) {
+                KeyRun run = lookup.run;
+                if (ascending ? run.maxOffset >= bound : run.minOffset < bound) {
+                    union.add(
+                            lookup.candidates(term.name, term.wide, storedAs, bound, ascending),
+                            ascending ? run.minOffset : run.maxOffset);
+                }
+            }
+            for (HashRunLookup run : term.hashRuns()) {
+                union.add(ascending ? run.ascending(tag, bound) : run.descending(tag, bound), unbounded);
+            }
         }
         return union;
     }
@@ -156,6 +203,42 @@ final class IndexLookup implements KeyLookup {
     public void close() {
         runs.forEach(RunLookup::close);
         hashRuns.forEach(HashRunLookup::close);
+    }
+
+    /** The candidates of a header, with the copies that are stored under their keys. */
+    private final class Referenced implements Offsets {
+        private final Union entries;
+        private final int storedAs;
+        private long resolved = END;
+        private byte[] key;
+        private RecordCopy copy;
+
+        Referenced(Union entries, int storedAs) {
+            this.entries = entries;
+            this.storedAs = storedAs;
+        }
+
+        @Override
+        public long next() throws IOException {
+            return entries.next();
+        }
+
+        @Override
+        public RecordCopy copy() throws IOException {
+            long offset = entries.last;
+            if (resolved != offset) {
+                key = entries.referencedKey();
+                Union ofKey = key == null ? null : offsets(termsOfKey(key), storedAs, offset + 1, false);
+                copy = ofKey != null && ofKey.next() == offset ? ofKey.copy() : null;
+                resolved = offset;
+            }
+            return index.purges() == purges ? copy : null;
+        }
+
+        @Override
+        public byte[] recordKey() {
+            return key;
+        }
     }
 
     /** Merges sources that may share offsets. A source advances only when it may have the requested result. */
@@ -212,6 +295,19 @@ final class IndexLookup implements KeyLookup {
                 }
             }
             return best;
+        }
+
+        byte[] referencedKey() throws IOException {
+            try {
+                return last == END ? null : sources[best()].referencedKey();
+            } catch (CorruptStateException e) {
+                throw rebuilding();
+            }
+        }
+
+        @Override
+        public byte[] recordKey() {
+            return null;
         }
 
         @Override

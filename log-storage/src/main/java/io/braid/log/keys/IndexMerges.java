@@ -89,7 +89,7 @@ final class IndexMerges {
 
     /**
      * False while a build or a lagging index adds doubts, because each of its steps would cause a merge of all runs, and
-     * while the log is not {@link #isIntact}.
+     * while the log lacks records, so that it cannot show which ones compaction has removed.
      */
     private boolean resolvesDoubts;
 
@@ -104,7 +104,7 @@ final class IndexMerges {
 
     /** Returns whether {@link #step} has work. */
     boolean prepare(KeySnapshot log, boolean building, long nowMs) throws IOException {
-        resolvesDoubts = !building && index.lsn() >= log.compacted().endLsn() && isIntact(log);
+        resolvesDoubts = !building && index.lsn() >= log.compacted().endLsn() && !log.lacksRecords();
         for (HashRun run : cachedHashRuns ? List.<HashRun>of() : index.hashRuns()) {
             run.file.cacheIndexes();
         }
@@ -120,11 +120,6 @@ final class IndexMerges {
         return forSize.isRetryDue(nowMs)
                 || (forSize.mayRun(nowMs) && !bySize(runs, nowMs).isEmpty())
                 || isSamplingDue(log, nowMs);
-    }
-
-    /** Returns false if the log may have lost batches, so that it cannot show which records compaction has removed. */
-    private static boolean isIntact(KeySnapshot log) {
-        return !log.entries().lacksRecords() && !log.compacted().isIncomplete();
     }
 
     private Inputs inputs(KeySnapshot log) {
@@ -218,7 +213,7 @@ final class IndexMerges {
         if (runs.size() > MAX_FAN_IN) {
             return false; // Merges by size go first.
         }
-        boolean intact = isIntact(log);
+        boolean intact = !log.lacksRecords();
         try (LiveEntries live = liveEntries(log)) {
             double removed = 0;
             boolean doubtful = false;

@@ -175,14 +175,14 @@ public final class KeyIndex {
     }
 
     /** See {@link KeyIndexView#open}. */
-    KeyLookup lookup(KeySnapshot log, Uuid topic, boolean mayBlock) throws IOException {
+    KeyLookup lookup(KeySnapshot log, Uuid topic, String header, boolean mayBlock) throws IOException {
         if (!mayBlock) {
             Parts parts = open;
             KeyLookup lookup = parts != null
                             && parts.index.corruption() == null
                             && !parts.index.isOutdatedBy(log)
                             && parts.index.tryCatchUp(log)
-                    ? parts.index.tryLookup(topic, false)
+                    ? parts.index.tryLookup(topic, header, false)
                     : null;
             if (lookup == null) {
                 throw new WouldBlockException();
@@ -191,7 +191,7 @@ public final class KeyIndex {
         }
         Parts parts = openOrCreate(log);
         try {
-            return lookup(parts, log, topic);
+            return lookup(parts, log, topic, header);
         } catch (NotCachedException e) {
             throw new KeyIndexBuildingException(0);
         } catch (IOException e) {
@@ -199,16 +199,19 @@ public final class KeyIndex {
         }
     }
 
-    private static KeyLookup lookup(Parts parts, KeySnapshot log, Uuid topic) throws IOException {
+    private static KeyLookup lookup(Parts parts, KeySnapshot log, Uuid topic, String header) throws IOException {
         if (!parts.index.catchUp(log, LOOKUP_SLICES, true)) {
             throw new KeyIndexBuildingException(99);
         }
         if (parts.index.isOutdatedBy(log)) {
             parts.index.reopenProvisional();
         }
-        KeyLookup lookup = parts.index.lookup(topic);
+        KeyLookup lookup = parts.index.lookup(topic, header);
+        if (lookup == null && !header.isEmpty()) {
+            parts.index.expect(topic, log.policy().headers(topic));
+        }
         if (lookup == null && tryBuild(parts, log, topic)) {
-            lookup = parts.index.lookup(topic);
+            lookup = parts.index.lookup(topic, header);
         }
         if (lookup == null) {
             throw parts.builds.rejection(topic);
@@ -227,9 +230,8 @@ public final class KeyIndex {
         }
         try {
             log.requireCurrent();
-            if (parts.index.hasGap(topic)) {
-                parts.builds.buildIfSmall(
-                        topic, log.contents().get(), log.policy().decompressor());
+            if (!parts.index.coverage(topic).covers(log.policy().headers(topic))) {
+                parts.builds.buildIfSmall(topic, log.contents().get(), log.policy());
             }
             return true;
         } finally {

@@ -1,5 +1,6 @@
 package io.braid.log.keys;
 
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /** Selects the topics that have a key index. Thread-safe. */
@@ -18,7 +19,12 @@ public interface KeyIndexPolicy {
     /** Returns the current setting. May block. */
     Setting of(Uuid topic);
 
-    /** Returns a number that changes after an existing topic has gained or lost its index. */
+    /** Returns the indexed headers of an indexed topic. Each name has at most 255 bytes. May block. */
+    default Set<String> headers(Uuid topic) {
+        return Set.of();
+    }
+
+    /** Returns a number that changes after an existing topic has gained or lost its index, or an indexed header. */
     default long version() {
         return 0;
     }

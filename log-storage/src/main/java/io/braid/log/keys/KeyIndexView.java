@@ -21,5 +21,13 @@ public interface KeyIndexView {
      * @throws io.braid.log.disk.SegmentDeletedException if the log has changed; retry with a new view
      * @throws IOException if the log cannot be read
      */
-    KeyLookup open(Uuid topicId, boolean mayBlock) throws IOException;
+    default KeyLookup open(Uuid topicId, boolean mayBlock) throws IOException {
+        return open(topicId, "", mayBlock);
+    }
+
+    /** Like the other overload, for the values of a header unless its name is empty. */
+    KeyLookup open(Uuid topicId, String header, boolean mayBlock) throws IOException;
+
+    /** Returns whether the log has lost records of any topic, whose keys the index may not know. */
+    boolean lacksRecords();
 }

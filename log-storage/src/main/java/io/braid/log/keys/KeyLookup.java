@@ -1,7 +1,6 @@
 package io.braid.log.keys;
 
 import java.io.IOException;
-import java.util.List;
 
 /**
  * Finds the <em>candidate</em> offsets of keys in one topic of a shard. Every committed record of a key is a candidate,
@@ -10,6 +9,9 @@ import java.util.List;
  * <p>A candidate without a {@linkplain Offsets#copy copy} may have another key with the same hash, so the caller must read it
  * from the log. Any candidate may be erased, lost, removed by compaction, or be below the log start offset or beyond the high watermark of the caller's snapshot. Its
  * partition may be a copy that a move has left behind or has not completed.
+ *
+ * <p>A lookup {@linkplain KeyIndexView#open(Uuid, String, boolean) for a header} accepts the header's values in place of keys.
+ * It covers records with a null key too. Even a candidate with a copy may have another value.
  *
  * <p>Used by one thread at a time. Every method can throw the exceptions of {@link KeyIndexView#open}.
  */
@@ -24,16 +26,32 @@ public interface KeyLookup extends AutoCloseable {
 
         /** Returns the copy of the record that {@link #next} has returned last, or null if only the log has it. */
         RecordCopy copy() throws IOException;
+
+        /** Returns the key of a header's candidate that has a copy, or null in a lookup of keys. */
+        byte[] recordKey();
+    }
+
+    /** Iterates over keys in the order of their unsigned bytes. */
+    @FunctionalInterface
+    interface Keys {
+        /** Returns null after the last key. */
+        byte[] next() throws IOException;
     }
 
     /** Returns the stored numbers of the partitions with a candidate, in ascending order. */
     int[] partitions(byte[] key) throws IOException;
 
     /**
-     * Returns the first keys with a candidate from a key on, in the order of their unsigned bytes. Omits keys above
-     * {@value Names#MAX_KEY_BYTES} bytes. Visits all entries that are not in a run yet.
+     * Returns the keys with a candidate and a prefix, from a key on. Omits keys above {@value Names#MAX_KEY_BYTES} bytes.
+     * The first step visits all entries that are not in a run yet.
      */
-    List<byte[]> keys(byte[] from, int limit) throws IOException;
+    Keys keys(byte[] prefix, byte[] from) throws IOException;
+
+    /** Returns whether the topic may have keys that are too long for {@link #keys}. */
+    boolean hasLongKeys() throws IOException;
+
+    /** Returns whether a key has a candidate above an offset, even in a lookup for a header. */
+    boolean hasLater(byte[] key, int storedAs, long offset) throws IOException;
 
     /** Returns the candidates at or above an offset, lowest first. */
     Offsets ascending(byte[] key, int storedAs, long fromOffset) throws IOException;

@@ -24,8 +24,13 @@ public record KeySnapshot(
         implements KeyIndexView {
 
     @Override
-    public KeyLookup open(Uuid topicId, boolean mayBlock) throws IOException {
-        return index.lookup(this, topicId, mayBlock);
+    public KeyLookup open(Uuid topicId, String header, boolean mayBlock) throws IOException {
+        return index.lookup(this, topicId, header, mayBlock);
+    }
+
+    @Override
+    public boolean lacksRecords() {
+        return entries.lacksRecords() || compacted.isIncomplete();
     }
 
     /** Fails if the snapshot may show records that have since been truncated or erased. */

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
 
@@ -95,6 +96,13 @@ final class KeyTail {
             return nameAt(row) + uint16(row, 2 * Short.BYTES);
         }
 
+        /** Compares at most the first bytes of a row's name with another name of its topic. */
+        private int compare(int row, int maxBytes, byte[] name) {
+            int at = nameAt(row);
+            int end = Math.min(nameEnd(row), at + maxBytes - Names.TOPIC_BYTES);
+            return Arrays.compareUnsigned(chunk(row), at, end, name, Names.TOPIC_BYTES, name.length);
+        }
+
         int copyBytes(int row) {
             return uint16(row, Short.BYTES);
         }
@@ -149,7 +157,7 @@ final class KeyTail {
     }
 
     /**
-     * Adds an entry whose offset is above all earlier ones of its partition.
+     * Adds an entry whose offset is above all earlier ones of its name and partition.
      *
      * @param data the name after its topic id, followed by a copy of less than 64 KiB
      */
@@ -213,19 +221,29 @@ final class KeyTail {
         }
     }
 
-    /** Visits the key of each published entry of a topic, unless the key is stored as a hash. */
-    void forEachKey(Uuid topic, boolean mayBlock, Consumer<byte[]> visitor) throws WouldBlockException {
+    /** Returns the first distinct names with a prefix among the published entries, from a name on. Visits all entries. */
+    NavigableSet<byte[]> names(byte[] prefix, byte[] from, int limit, boolean mayBlock) throws WouldBlockException {
         Published all = published;
-        int number = topicNumbers.getOrDefault(topic, -1);
+        Rows in = all.rows();
+        int number = topicNumbers.getOrDefault(Names.topic(from, 0), -1);
         if (!mayBlock && number >= 0 && all.size() > MAX_INLINE_STEPS) {
             throw new WouldBlockException();
         }
+        NavigableSet<byte[]> first = new TreeSet<>(Arrays::compareUnsigned);
         for (int row = 0; number >= 0 && row < all.size(); row++) {
-            Rows in = all.rows();
-            if (in.topics[row] == number && in.chunk(row)[in.nameAt(row)] == Names.KEYS) {
-                visitor.accept(Arrays.copyOfRange(in.chunk(row), in.nameAt(row) + 1, in.nameEnd(row)));
+            if (in.topics[row] == number
+                    && in.compare(row, prefix.length, prefix) == 0
+                    && in.compare(row, Names.MAX_BYTES, from) >= 0
+                    && (first.size() < limit || in.compare(row, Names.MAX_BYTES, first.last()) < 0)) {
+                int length = in.nameEnd(row) - in.nameAt(row);
+                byte[] name = Arrays.copyOf(from, Names.TOPIC_BYTES + length);
+                System.arraycopy(in.chunk(row), in.nameAt(row), name, Names.TOPIC_BYTES, length);
+                if (first.add(name) && first.size() > limit) {
+                    first.pollLast();
+                }
             }
         }
+        return first;
     }
 
     /** Returns the published entries that may have a topic and hash. */
@@ -298,6 +316,11 @@ final class KeyTail {
                 return bytes == 0
                         ? null
                         : new RecordCopy(in.chunk(row - 1), in.nameEnd(row - 1), bytes, vintage.doubts() == doubts);
+            }
+
+            @Override
+            public byte[] referencedKey() {
+                return KeyReference.key(in.chunk(row - 1), in.nameEnd(row - 1), in.copyBytes(row - 1));
             }
         }
 

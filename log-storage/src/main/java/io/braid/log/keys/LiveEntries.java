@@ -7,6 +7,7 @@ import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.apache.kafka.common.Uuid;
@@ -44,6 +45,10 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
     private Int2ObjectHashMap<Bounds> partitions;
     private Uuid topic;
 
+    /** The topic's indexed headers, or null until they are needed. */
+    private Set<String> headers;
+
+    private boolean indexed;
     private boolean followsCompaction;
     private boolean intactLog;
     private long survivorsBytesLeft;
@@ -72,9 +77,12 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
     @Override
     public boolean enter(Uuid next) throws IOException {
         topic = next;
+        headers = null;
         partitions = new Int2ObjectHashMap<>();
         survivorsBytesLeft = Math.max(MIN_SURVIVORS_BYTES, index.budget().limitBytes() / SURVIVORS_SHARE);
-        if (policy.of(next) != KeyIndexPolicy.Setting.NOT_INDEXED) {
+        KeyIndexPolicy.Setting setting = policy.of(next);
+        indexed = setting == KeyIndexPolicy.Setting.INDEXED;
+        if (setting != KeyIndexPolicy.Setting.NOT_INDEXED) {
             return true;
         }
         index.addGap(next);
@@ -84,11 +92,14 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
     @Override
     public RunMerge.Verdict judge(Block block, int row, boolean startsSeries) throws IOException {
         if (startsSeries) {
-            bounds = bounds(block.partition(row));
+            bounds = isOfFormerHeader(block, row) ? DELETED : bounds(block.partition(row));
             keptEarlier = false;
         }
         long offset = block.offset(row);
         boolean removed = offset < bounds.checkedEnd() && !bounds.survivors().contains(offset);
+        if (Names.isOfHeader(block.bytes, block.nameAt(row))) {
+            return offset < bounds.startOffset() || removed ? RunMerge.Verdict.DROP : RunMerge.Verdict.KEEP;
+        }
         // Compaction continues during the merge, so a removed tombstone may be the only sign that a kept record is
         // deleted.
         if (offset < bounds.startOffset() || (removed && !keptEarlier)) {
@@ -98,6 +109,20 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
         return removed || (offset >= bounds.checkedEnd() && offset < bounds.compactedEnd())
                 ? RunMerge.Verdict.KEEP_WITHOUT_COPY
                 : RunMerge.Verdict.KEEP;
+    }
+
+    private boolean isOfFormerHeader(Block block, int row) throws IOException {
+        int at = block.nameAt(row);
+        if (!Names.isOfHeader(block.bytes, at) || !indexed) {
+            return false;
+        }
+        if (headers == null) {
+            headers = policy.headers(topic);
+            index.expect(topic, headers);
+        }
+        return Names.space(block.bytes, at) == Names.ANY_HEADER
+                ? headers.isEmpty()
+                : !headers.contains(Names.header(block.bytes, at));
     }
 
     private Bounds bounds(int partition) throws IOException {

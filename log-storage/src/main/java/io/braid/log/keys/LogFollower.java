@@ -23,8 +23,8 @@ final class LogFollower {
     private final TopicGaps gaps;
     private final LogOrderReader reader = new LogOrderReader();
 
-    /** Whether each recent topic is indexed. A topic that is not has a gap. */
-    private final Map<Uuid, Boolean> decisions = new HashMap<>();
+    /** The indexed parts of each recent topic. The gaps record that the others are skipped. */
+    private final Map<Uuid, Coverage> decisions = new HashMap<>();
 
     private long policyVersion;
     private boolean guessed;
@@ -91,7 +91,7 @@ final class LogFollower {
         private final boolean mayBlock;
         private Uuid topic = Uuid.ZERO_UUID;
         /** Null if {@link #topic} has no decision yet. */
-        private Boolean indexed;
+        private Coverage indexed;
 
         private long bytes;
 
@@ -109,7 +109,7 @@ final class LogFollower {
                 topic = new Uuid(idMsb, idLsb);
                 indexed = decisions.get(topic);
             }
-            return indexed == null || indexed;
+            return indexed == null || indexed.keys();
         }
 
         @Override
@@ -122,11 +122,11 @@ final class LogFollower {
             if (indexed == null) {
                 KeyIndexPolicy.Setting setting = log.policy().of(topic);
                 guessed |= setting == KeyIndexPolicy.Setting.UNKNOWN;
-                decide(setting != KeyIndexPolicy.Setting.NOT_INDEXED);
+                decide(setting);
             }
             long base = BatchHeader.baseOffset(buffer, batch.at());
             long end = BatchHeader.lastOffset(buffer, batch.at()) + 1;
-            long next = indexed ? add(batch, base + Math.max(0, from - batch.offset()), end) : end;
+            long next = indexed.keys() ? add(batch, base + Math.max(0, from - batch.offset()), end) : end;
             lsn = Math.max(lsn, log.entries().offsets().lsn(batch.offset() + next - base - 1) + 1);
             bytes += batch.sizeBytes();
             return next == end;
@@ -134,7 +134,7 @@ final class LogFollower {
 
         private long add(OrderedBatch batch, long fromOffset, long end) throws IOException {
             try {
-                return keys.add(topic, batch.partition(), batch.bytes(), batch.at(), fromOffset);
+                return keys.add(topic, indexed, batch.partition(), batch.bytes(), batch.at(), fromOffset);
             } catch (IOException e) {
                 if (!mayBlock) {
                     throw new WouldBlockException();
@@ -145,9 +145,17 @@ final class LogFollower {
             }
         }
 
-        private void decide(boolean indexes) throws IOException {
-            if (!indexes) {
+        private void decide(KeyIndexPolicy.Setting setting) throws IOException {
+            Coverage indexes = Coverage.NONE;
+            if (setting == KeyIndexPolicy.Setting.NOT_INDEXED) {
                 gaps.add(topic);
+            } else {
+                indexes = new Coverage(
+                        true,
+                        setting == KeyIndexPolicy.Setting.INDEXED
+                                ? log.policy().headers(topic)
+                                : gaps.coverage(topic).headers());
+                gaps.expect(topic, indexes.headers());
             }
             if (decisions.size() >= TopicGaps.MAX_CACHED_TOPICS) {
                 decisions.clear();

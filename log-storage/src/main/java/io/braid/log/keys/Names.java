@@ -1,6 +1,7 @@
 package io.braid.log.keys;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -15,6 +16,15 @@ final class Names {
 
     /** The space whose terms are the hashes of longer keys. Its entries have no copies. */
     static final byte LONG_KEYS = 1;
+
+    /**
+     * The space whose terms are the length of a header's name in one byte, the name, and as much of the value as fits. Its
+     * entries have a {@link KeyReference} instead of a copy.
+     */
+    static final byte HEADERS = 2;
+
+    /** Like {@link #HEADERS}, for the records with too many headers. Its only term is empty, and matches every header. */
+    static final byte ANY_HEADER = 3;
 
     static final int MAX_KEY_BYTES = 512;
     static final int TERM_AT = TOPIC_BYTES + 1;
@@ -38,6 +48,25 @@ final class Names {
                         topic,
                         LONG_KEYS,
                         ByteBuffer.allocate(Integer.BYTES).putInt((int) hash).array());
+    }
+
+    static byte[] headerTerm(ByteBuffer name, ByteBuffer value) {
+        ByteBuffer term = ByteBuffer.allocate(Math.min(MAX_KEY_BYTES, 1 + name.remaining() + value.remaining()));
+        term.put((byte) name.remaining()).put(name.duplicate());
+        return term.put(value.slice(value.position(), term.remaining())).array();
+    }
+
+    /** Returns the header of a name in the space {@link #HEADERS}. */
+    static String header(byte[] bytes, int at) {
+        return new String(bytes, at + TERM_AT + 1, bytes[at + TERM_AT] & 0xFF, StandardCharsets.UTF_8);
+    }
+
+    static byte space(byte[] bytes, int at) {
+        return bytes[at + TOPIC_BYTES];
+    }
+
+    static boolean isOfHeader(byte[] bytes, int at) {
+        return space(bytes, at) >= HEADERS;
     }
 
     static Uuid topic(byte[] bytes, int at) {

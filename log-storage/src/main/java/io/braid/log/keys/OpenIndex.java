@@ -13,6 +13,7 @@ import io.braid.protocol.runtime.NodeClock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -196,9 +197,9 @@ final class OpenIndex {
         return gaps.added();
     }
 
-    /** See {@link LogFollower#unreadable}. */
-    long unreadableBatches() {
-        return follower.unreadable();
+    /** Returns a number that changes when a topic needs a build although no setting has changed since the last search. */
+    long buildsNeeded() {
+        return follower.unreadable() + gaps.expected();
     }
 
     StateBudget budget() {
@@ -238,14 +239,22 @@ final class OpenIndex {
 
     /** Returns a lookup, or null if the topic is not known to be complete, or the runs have just changed. */
     @SuppressWarnings("ReferenceEquality")
-    KeyLookup tryLookup(Uuid topic, boolean mayBlock) {
-        Object proof = gaps.proof(topic);
+    KeyLookup tryLookup(Uuid topic, String header, boolean mayBlock) {
+        Coverage proof = gaps.proof(topic);
         State current = state;
         try {
-            return proof == null || gaps.proof(topic) != proof ? null : new IndexLookup(this, current, topic, mayBlock);
+            return !serves(proof, header) || gaps.proof(topic) != proof
+                    ? null
+                    : new IndexLookup(this, current, topic, header, mayBlock);
         } catch (SegmentDeletedException e) {
             return null;
         }
+    }
+
+    private static boolean serves(Coverage proof, String header) {
+        return proof != null
+                && proof.keys()
+                && (header.isEmpty() || proof.headers().contains(header));
     }
 
     /** Returns whether some topics were built without records that the log may have again. Any thread. */
@@ -270,11 +279,12 @@ final class OpenIndex {
     }
 
     /** Returns a lookup, or null if the topic has a gap. Blocks. */
-    KeyLookup lookup(Uuid topic) throws IOException {
-        KeyLookup found = tryLookup(topic, true);
+    KeyLookup lookup(Uuid topic, String header) throws IOException {
+        KeyLookup found = tryLookup(topic, header, true);
         return found != null
                 ? found
-                : locked(() -> gaps.prove(topic) ? new IndexLookup(this, state, topic, true) : null);
+                : locked(() ->
+                        serves(gaps.prove(topic), header) ? new IndexLookup(this, state, topic, header, true) : null);
     }
 
     /** Indexes the committed entries if they are few and recent. Returns whether the index has caught up. Never blocks. */
@@ -509,15 +519,23 @@ final class OpenIndex {
         });
     }
 
+    /** See {@link TopicGaps#expect}. */
+    void expect(Uuid topic, Set<String> headers) throws IOException {
+        locked(() -> {
+            gaps.expect(topic, headers);
+            return null;
+        });
+    }
+
     List<Uuid> gapsAfter(Uuid topic, int limit) throws IOException {
         return locked(() -> gaps.after(topic, limit));
     }
 
-    /** Starts to close a gap. From now on, the topic's batches are either indexed or revoke the claim. */
-    TopicGaps.Claim claim(Uuid topic) throws IOException {
+    /** Starts to close a gap. From now on, the topic's batches are either indexed or revoke the claim. See {@link TopicGaps#claim}. */
+    TopicGaps.Claim claim(Uuid topic, Coverage goal) throws IOException {
         return locked(() -> {
             follower.forget(topic);
-            return gaps.claim(topic, follower.lsn());
+            return gaps.claim(topic, follower.lsn(), goal);
         });
     }
 
@@ -525,8 +543,8 @@ final class OpenIndex {
         return locked(() -> gaps.holds(claim));
     }
 
-    boolean hasGap(Uuid topic) throws IOException {
-        return locked(() -> !gaps.prove(topic));
+    Coverage coverage(Uuid topic) throws IOException {
+        return locked(() -> gaps.coverage(topic));
     }
 
     /** Ends a claim. If the topic was built, its runs must have been added. */
@@ -547,7 +565,7 @@ final class OpenIndex {
                 idleSinceMs = nowMs;
             }
             boolean dirty = follower.lsn() != runsLsn
-                    || gaps.unflushed() > 0
+                    || unflushedGaps() > 0
                     || state.tails().get(0).heapBytes() > 0;
             long unflushedBytes = follower.bytesRead() - committedBytesRead;
             cleanMs = dirty && cleanMs != 0 ? cleanMs : nowMs;
@@ -555,7 +573,7 @@ final class OpenIndex {
                     && ((nowMs - idleSinceMs >= IDLE_MS && unflushedBytes >= MIN_IDLE_FLUSH_BYTES)
                             || nowMs - cleanMs >= MAX_UNFLUSHED_MS
                             || unflushedBytes >= MAX_UNFLUSHED_BYTES
-                            || gaps.unflushed() >= MAX_UNFLUSHED_GAPS
+                            || unflushedGaps() >= MAX_UNFLUSHED_GAPS
                             || account.shouldFlush());
         });
         if (tailDue || locked(() -> state.tails().get(0).usedBytes() >= tailLimit())) {
@@ -564,6 +582,11 @@ final class OpenIndex {
         if (locked(() -> tailDue || runsChanged)) {
             commit();
         }
+    }
+
+    /** An empty log has no directory, so the headers that lookups have requested there stay in memory. */
+    private int unflushedGaps() {
+        return horizon() == 0 ? 0 : gaps.unflushed();
     }
 
     /** Makes the runs and gaps durable. */
@@ -581,7 +604,7 @@ final class OpenIndex {
                         doubts(),
                         state.runs().stream().map(run -> run.id).toList(),
                         state.hashRuns().stream().map(HashRun::id).toList(),
-                        gaps.flush(replaced::add));
+                        unflushedGaps() == 0 ? gaps.runIds() : gaps.flush(replaced::add));
                 return new Parts(manifest, state, List.copyOf(replaced));
             });
             files.commit(parts.manifest(), parts.replaced());
@@ -627,7 +650,7 @@ final class OpenIndex {
         } finally {
             flushing.unlock();
         }
-        if (locked(() -> runsChanged || gaps.unflushed() > 0)) {
+        if (locked(() -> runsChanged || unflushedGaps() > 0)) {
             commit();
         }
     }

@@ -96,7 +96,7 @@ public final class RecordCopy {
     }
 
     /** Returns the record for a response, given the number by which clients know its partition. */
-    public KeyRecord toRecord(int partition, long offset) {
+    public KeyRecord toRecord(int partition, long offset, byte[] key) {
         int headersAt = valueAt + Math.max(0, valueBytes);
         return new KeyRecord(
                 partition,
@@ -106,11 +106,12 @@ public final class RecordCopy {
                 (flags & LOG_APPEND_TIME) != 0,
                 sizeInBytes,
                 isTombstone() ? null : Arrays.copyOfRange(bytes, valueAt, headersAt),
-                Arrays.copyOfRange(bytes, headersAt, end));
+                Arrays.copyOfRange(bytes, headersAt, end),
+                key);
     }
 
     /** Returns the headers as in a batch. */
-    ByteBuffer headers() {
+    public ByteBuffer headers() {
         int headersAt = valueAt + Math.max(0, valueBytes);
         return ByteBuffer.wrap(bytes, headersAt, end - headersAt);
     }

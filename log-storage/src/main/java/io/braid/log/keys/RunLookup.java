@@ -4,7 +4,6 @@ import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.agrona.collections.IntArrayList;
 
 /** Searches a {@link KeyRun}. Each step reads at most one block. Owned by one thread. */
@@ -93,20 +92,11 @@ final class RunLookup implements AutoCloseable {
         }
     }
 
-    /** Adds the first distinct names from a name on, within its topic and space. */
-    void addNames(byte[] from, int limit, Consumer<byte[]> into) throws IOException {
+    /** Returns the first name that is not below a given one, or null. */
+    byte[] ceiling(byte[] from) throws IOException {
         Cursor at = new Cursor(from, 0, 0);
-        for (int left = limit; left > 0 && at.current() != null; left--) {
-            byte[] name = Arrays.copyOfRange(
-                    at.current().bytes,
-                    at.current().nameAt(at.row),
-                    at.current().nameEnd(at.row));
-            if (!Arrays.equals(name, 0, Names.TERM_AT, from, 0, Names.TERM_AT)) {
-                return;
-            }
-            into.accept(name);
-            at = new Cursor(name, Integer.MAX_VALUE, Long.MAX_VALUE);
-        }
+        Block block = at.current();
+        return block == null ? null : Arrays.copyOfRange(block.bytes, block.nameAt(at.row), block.nameEnd(at.row));
     }
 
     /** Returns the candidates at and above a bound, or else those below it. Reads nothing before the first step. */
@@ -135,6 +125,11 @@ final class RunLookup implements AutoCloseable {
             @Override
             public RecordCopy copy(long doubts) throws IOException {
                 return at.current().copy(at.row, run.vintage.doubts() == doubts);
+            }
+
+            @Override
+            public byte[] referencedKey() throws IOException {
+                return at.current().referencedKey(at.row);
             }
         };
     }

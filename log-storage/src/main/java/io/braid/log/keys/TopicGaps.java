@@ -13,9 +13,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +28,8 @@ import org.apache.kafka.common.Uuid;
 /**
  * The topics of which the index may lack records: those that were in the log before the index, and those whose records
  * were skipped or dropped. Every other topic is complete, so a new topic needs no build, and no history of the settings is
- * needed. The set is stored in state runs, under the key (topic id, 0, 1).
+ * needed. No header is complete without a build, so the set also has the topics with indexed headers. It is stored in state
+ * runs, as a {@link Coverage} under the key (topic id, 0, 1).
  *
  * <p>Guarded by the lock of {@link OpenIndex}, except for {@link #proof}.
  */
@@ -38,19 +41,23 @@ final class TopicGaps {
     static final int MAX_CACHED_TOPICS = 1024;
 
     /** The right to close a gap by reading the topic up to at least an LSN. A new gap in the topic revokes it. */
-    record Claim(Uuid topic, long lsn) {}
+    record Claim(Uuid topic, long lsn, Set<String> headers, Coverage missing) {}
 
     private final RunStore store;
     private final StateBudget budget;
-    private final TreeMap<Uuid, Boolean> changes = new TreeMap<>(ID_ORDER);
+
+    /** An empty value removes its topic from the set. */
+    private final TreeMap<Uuid, Optional<Coverage>> changes = new TreeMap<>(ID_ORDER);
+
     private final Map<Uuid, Claim> claims = new HashMap<>();
-    private final Map<Uuid, Object> complete = new ConcurrentHashMap<>();
+    private final Map<Uuid, Coverage> complete = new ConcurrentHashMap<>();
 
     /** Topics that were built without the records of lost segments. Their gaps stay stored, because a repair can return those records. */
-    private final Set<Uuid> provisional = ConcurrentHashMap.newKeySet();
+    private final Map<Uuid, Coverage> provisional = new ConcurrentHashMap<>();
 
     private StateRuns runs;
     private final AtomicLong added = new AtomicLong();
+    private final AtomicLong expected = new AtomicLong();
 
     TopicGaps(StateRuns runs, RunStore store, StateBudget budget) {
         this.runs = runs;
@@ -82,24 +89,59 @@ final class TopicGaps {
         return new StateKey().set(topic.getMostSignificantBits(), topic.getLeastSignificantBits(), 0, 1);
     }
 
-    private boolean has(Uuid topic) throws IOException {
-        Boolean changed = changes.get(topic);
-        if (changed != null) {
-            return changed;
+    private Optional<Coverage> stored(Uuid topic) throws IOException {
+        if (changes.containsKey(topic)) {
+            return changes.get(topic);
         }
         try (StateReader reader = runs.lookups()) {
-            return reader.get(keyOf(topic)) != null;
+            return Optional.ofNullable(reader.get(keyOf(topic))).map(Coverage::decode);
         }
+    }
+
+    /** Returns the parts of a topic that lookups may use. */
+    Coverage coverage(Uuid topic) throws IOException {
+        Coverage known = provisional.get(topic);
+        return known != null ? known : stored(topic).orElse(Coverage.KEYS);
     }
 
     void add(Uuid topic) throws IOException {
         complete.remove(topic);
         claims.remove(topic);
         provisional.remove(topic);
-        if (!has(topic)) {
-            changes.put(topic, true);
+        if (!stored(topic).equals(Optional.of(Coverage.NONE))) {
+            changes.put(topic, Optional.of(Coverage.NONE));
             added.incrementAndGet();
         }
+    }
+
+    /** Gives up all other headers of a topic, whose entries may then be skipped or dropped, and lets the builds find the topic. */
+    void expect(Uuid topic, Set<String> headers) throws IOException {
+        Optional<Coverage> stored = stored(topic);
+        Coverage kept = stored.orElse(Coverage.KEYS).within(headers);
+        Claim claim = claims.get(topic);
+        boolean changed = stored.map(old -> !old.equals(kept)).orElse(!headers.isEmpty());
+        if (changed) {
+            changes.put(topic, Optional.of(kept));
+            added.incrementAndGet();
+        }
+        Coverage unstored = provisional.get(topic);
+        if (unstored != null && !headers.containsAll(unstored.headers())) {
+            provisional.put(topic, unstored.within(headers));
+            changed = true;
+        }
+        if (claim != null && !headers.containsAll(claim.headers())) {
+            claims.remove(topic);
+            changed = true;
+        }
+        if (changed) {
+            complete.remove(topic);
+            expected.incrementAndGet();
+        }
+    }
+
+    /** Returns the number of changes by {@link #expect}. Any thread. */
+    long expected() {
+        return expected.get();
     }
 
     /** Returns the number of gaps that were added since the index was opened. Any thread. */
@@ -107,26 +149,34 @@ final class TopicGaps {
         return added.get();
     }
 
-    /** Returns an object that stays the same while the topic is complete, or null if that is not cached. Any thread. */
-    Object proof(Uuid topic) {
+    /** Returns an object that stays the same while the topic keeps that coverage, or null if that is not cached. Any thread. */
+    Coverage proof(Uuid topic) {
         return complete.get(topic);
     }
 
-    /** Returns whether the topic is complete, and caches a positive result. */
-    boolean prove(Uuid topic) throws IOException {
-        if (!provisional.contains(topic) && has(topic)) {
-            return false;
+    /** Returns the topic's coverage, and caches it if it has the keys. */
+    Coverage prove(Uuid topic) throws IOException {
+        Coverage coverage = coverage(topic);
+        if (coverage.keys()) {
+            if (complete.size() >= MAX_CACHED_TOPICS) {
+                complete.clear();
+            }
+            complete.putIfAbsent(topic, new Coverage(true, coverage.headers()));
         }
-        if (complete.size() >= MAX_CACHED_TOPICS) {
-            complete.clear();
-        }
-        complete.putIfAbsent(topic, new Object());
-        return true;
+        return coverage;
     }
 
-    /** @param lsn the LSN from which the index receives all records of the topic */
-    Claim claim(Uuid topic, long lsn) {
-        return claims.computeIfAbsent(topic, claimed -> new Claim(topic, lsn));
+    /**
+     * @param lsn the LSN from which the index receives all records of the topic
+     * @param goal the headers to have, and whether to read the keys even if they are complete
+     */
+    Claim claim(Uuid topic, long lsn, Coverage goal) throws IOException {
+        Coverage known = coverage(topic);
+        Set<String> missing = new HashSet<>(goal.headers());
+        missing.removeAll(known.headers());
+        return claims.computeIfAbsent(
+                topic,
+                claimed -> new Claim(topic, lsn, goal.headers(), new Coverage(goal.keys() || !known.keys(), missing)));
     }
 
     @SuppressWarnings("ReferenceEquality") // an equal claim may follow a revoked one
@@ -139,7 +189,11 @@ final class TopicGaps {
         if (holds(claim)) {
             claims.remove(claim.topic());
             if (built) {
-                changes.put(claim.topic(), false);
+                Coverage reached = new Coverage(true, claim.headers());
+                complete.remove(claim.topic());
+                if (provisional.replace(claim.topic(), reached) == null) {
+                    changes.put(claim.topic(), Optional.of(reached).filter(all -> !all.equals(Coverage.KEYS)));
+                }
             }
         }
     }
@@ -148,7 +202,8 @@ final class TopicGaps {
     void releaseProvisionally(Claim claim) {
         if (holds(claim)) {
             claims.remove(claim.topic());
-            provisional.add(claim.topic());
+            complete.remove(claim.topic());
+            provisional.put(claim.topic(), new Coverage(true, claim.headers()));
         }
     }
 
@@ -158,11 +213,12 @@ final class TopicGaps {
     }
 
     void reopenProvisional() {
-        provisional.forEach(complete::remove);
+        provisional.keySet().forEach(complete::remove);
+        provisional.keySet().forEach(claims::remove); // They rely on the provisional entries.
         provisional.clear();
     }
 
-    /** Returns the first gaps after a topic, or from the start if it is null. */
+    /** Returns the first topics of the set after a topic, or from the start if it is null. */
     List<Uuid> after(Uuid topic, int limit) throws IOException {
         List<Uuid> found = new ArrayList<>();
         StateKey from = topic == null
@@ -172,7 +228,7 @@ final class TopicGaps {
             StateSource all = reader.scan(source(topic == null ? changes : changes.tailMap(topic, false)), from);
             while (found.size() < limit && all.next()) {
                 Uuid next = new Uuid(all.key().part(0), all.key().part(1));
-                if (all.value() != null && !provisional.contains(next)) {
+                if (all.value() != null) {
                     found.add(next);
                 }
             }
@@ -193,23 +249,28 @@ final class TopicGaps {
             old.ids().stream().filter(id -> !runs.ids().contains(id)).forEach(replaced);
             old.release();
         }
+        return runIds();
+    }
+
+    List<Long> runIds() {
         return runs.ids();
     }
 
-    private static StateSource source(Map<Uuid, Boolean> changed) {
-        Iterator<Map.Entry<Uuid, Boolean>> entries = changed.entrySet().iterator();
+    private static StateSource source(Map<Uuid, Optional<Coverage>> changed) {
+        Iterator<Map.Entry<Uuid, Optional<Coverage>>> entries =
+                changed.entrySet().iterator();
         return new StateSource() {
             private StateKey key;
-            private boolean isGap;
+            private Optional<Coverage> coverage;
 
             @Override
             public boolean next() {
                 if (!entries.hasNext()) {
                     return false;
                 }
-                Map.Entry<Uuid, Boolean> entry = entries.next();
+                Map.Entry<Uuid, Optional<Coverage>> entry = entries.next();
                 key = keyOf(entry.getKey());
-                isGap = entry.getValue();
+                coverage = entry.getValue();
                 return true;
             }
 
@@ -220,7 +281,7 @@ final class TopicGaps {
 
             @Override
             public StateValue value() {
-                return isGap ? new StateValue() : null;
+                return coverage.map(Coverage::encode).orElse(null);
             }
         };
     }

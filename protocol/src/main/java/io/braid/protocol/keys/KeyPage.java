@@ -45,13 +45,17 @@ public record KeyPage(
     /** Returns this page, unless only the producers' clocks order its records. */
     public KeyPage requireOrder(String topic, byte[] key) {
         if (unordered) {
-            throw new KeyReadException(
-                    Errors.POLICY_VIOLATION,
-                    "key " + KeyText.quote(key) + " is in several partitions of topic " + topic
-                            + ", so the order of its records is unknown; set " + KeyPartitioner.CONFIG
-                            + " to the partitioner of your producers, or to none, to order them by timestamp");
+            throw unordered(topic, key);
         }
         return this;
+    }
+
+    static KeyReadException unordered(String topic, byte[] key) {
+        return new KeyReadException(
+                Errors.POLICY_VIOLATION,
+                "key " + KeyText.quote(key) + " is in several partitions of topic " + topic
+                        + ", so the order of its records is unknown; set " + KeyPartitioner.CONFIG
+                        + " to the partitioner of your producers, or to none, to order them by timestamp");
     }
 
     /** Returns the position of a reader that has consumed only some records of this page, and at least one. */

@@ -1,5 +1,7 @@
 package io.braid.protocol.keys;
 
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +16,7 @@ import java.util.Optional;
  *     or {@link #NO_TIME}
  * @param maxRecords the limit for each key
  * @param maxBytes the limit on the {@link KeyRecord#chargedBytes} of all records, which only the first may exceed
+ * @param header the name of a header whose value takes the place of the only key, or else empty
  */
 public record KeyQuery(
         String topic,
@@ -23,7 +26,8 @@ public record KeyQuery(
         Optional<KeyPosition> position,
         long timestampMs,
         int maxRecords,
-        int maxBytes) {
+        int maxBytes,
+        String header) {
     public static final int ALL_PARTITIONS = -1;
     public static final long NO_TIME = -1;
     public static final int DEFAULT_MAX_BYTES = 4 << 20;
@@ -41,6 +45,19 @@ public record KeyQuery(
         }
     }
 
+    /** Creates a read by key. */
+    public KeyQuery(
+            String topic,
+            List<byte[]> keys,
+            int partition,
+            boolean backward,
+            Optional<KeyPosition> position,
+            long timestampMs,
+            int maxRecords,
+            int maxBytes) {
+        this(topic, keys, partition, backward, position, timestampMs, maxRecords, maxBytes, "");
+    }
+
     /** Reads the records of a key, oldest first. */
     public static KeyQuery history(String topic, byte[] key, int maxRecords) {
         return new KeyQuery(
@@ -52,27 +69,50 @@ public record KeyQuery(
         return new KeyQuery(topic, keys, ALL_PARTITIONS, true, Optional.empty(), NO_TIME, 1, DEFAULT_MAX_BYTES);
     }
 
+    /** Reads the records in which a header has this query's only key as its value. */
+    public KeyQuery ofHeader(String name) {
+        if (name.isEmpty() || keys.size() != 1) {
+            throw new IllegalArgumentException("a read by header needs the header's name and one value");
+        }
+        return new KeyQuery(topic, keys, partition, backward, position, timestampMs, maxRecords, maxBytes, name);
+    }
+
+    /** Returns the bytes to which the {@linkplain KeyPosition#toText text of a position} is bound. */
+    public byte[] subject() {
+        return header.isEmpty() ? keys.get(0) : subject(header, keys.get(0));
+    }
+
+    /** Returns the {@link #subject} of a read by header. */
+    public static byte[] subject(String header, byte[] value) {
+        byte[] name = (header + '\0').getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(name.length + value.length)
+                .put(name)
+                .put(value)
+                .array();
+    }
+
     public KeyQuery backward(boolean newestFirst) {
-        return new KeyQuery(topic, keys, partition, newestFirst, position, timestampMs, maxRecords, maxBytes);
+        return new KeyQuery(topic, keys, partition, newestFirst, position, timestampMs, maxRecords, maxBytes, header);
     }
 
     /** Starts at a position instead of any earlier start. */
     public KeyQuery from(KeyPosition start) {
-        return new KeyQuery(topic, keys, partition, backward, Optional.of(start), NO_TIME, maxRecords, maxBytes);
+        return new KeyQuery(
+                topic, keys, partition, backward, Optional.of(start), NO_TIME, maxRecords, maxBytes, header);
     }
 
     /** Starts at a time instead of any earlier start. */
     public KeyQuery fromTime(long startMs) {
         require(startMs >= 0, "timestampMs", startMs, "it must not be negative");
-        return new KeyQuery(topic, keys, partition, backward, Optional.empty(), startMs, maxRecords, maxBytes);
+        return new KeyQuery(topic, keys, partition, backward, Optional.empty(), startMs, maxRecords, maxBytes, header);
     }
 
     public KeyQuery inPartition(int only) {
-        return new KeyQuery(topic, keys, only, backward, position, timestampMs, maxRecords, maxBytes);
+        return new KeyQuery(topic, keys, only, backward, position, timestampMs, maxRecords, maxBytes, header);
     }
 
     public KeyQuery withLimits(int records, int bytes) {
-        return new KeyQuery(topic, keys, partition, backward, position, timestampMs, records, bytes);
+        return new KeyQuery(topic, keys, partition, backward, position, timestampMs, records, bytes, header);
     }
 
     private static void require(boolean valid, String name, long value, String cause) {

@@ -7,13 +7,13 @@ import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Runs one read by key, and carries out the decisions of a {@link KeyRead}. The Java consumer and the HTTP API differ only
+ * Runs one read or listing, and carries out the decisions of its {@link LeaderRounds}. The Java consumer and the HTTP API differ only
  * in their {@link Transport}. Owned by the transport's event loop.
  */
-public final class KeyReader {
+public final class KeyReader<T> {
     /** The way to the brokers. All calls are made, and all futures and tasks must complete, on one event loop. */
     public interface Transport {
-        /** Returns the likely leaders, or {@link KeyApis#ANY_BROKER}. Called again for each retry. Never empty. */
+        /** Returns the likely leaders, or {@link KeyApis#ANY_BROKER}. Called again for each retry. Never empty. Without keys, the read needs all shards. */
         List<Integer> guessLeaders(List<byte[]> keys);
 
         /**
@@ -28,12 +28,12 @@ public final class KeyReader {
         long nowMs();
     }
 
-    private final KeyRead read;
+    private final LeaderRounds<T> read;
     private final Transport transport;
     private final long deadlineMs;
-    private final CompletableFuture<KeyResult> result = new CompletableFuture<>();
+    private final CompletableFuture<T> result = new CompletableFuture<>();
 
-    private KeyReader(KeyRead read, Transport transport, long timeoutMs) {
+    private KeyReader(LeaderRounds<T> read, Transport transport, long timeoutMs) {
         this.read = read;
         this.transport = transport;
         this.deadlineMs = transport.nowMs() + timeoutMs;
@@ -48,9 +48,18 @@ public final class KeyReader {
      */
     public static CompletableFuture<KeyResult> read(
             KeyQuery query, Transport transport, long timeoutMs, boolean patient) {
-        KeyReader reader = new KeyReader(new KeyRead(query, patient), transport, timeoutMs);
-        reader.run(reader::askLikelyLeaders);
-        return reader.result;
+        return new KeyReader<>(new KeyRead(query, patient), transport, timeoutMs).start();
+    }
+
+    /** Like {@link #read}, for a page of keys. */
+    public static CompletableFuture<KeyList> list(
+            KeyListQuery query, Transport transport, long timeoutMs, boolean patient) {
+        return new KeyReader<>(new KeyListRead(query, patient), transport, timeoutMs).start();
+    }
+
+    private CompletableFuture<T> start() {
+        run(this::askLikelyLeaders);
+        return result;
     }
 
     /** Returns the response for a request that did not reach its broker, or whose response was lost. */
@@ -78,13 +87,13 @@ public final class KeyReader {
         }
     }
 
-    private void take(KeyRead.Step step) {
+    private void take(LeaderRounds.Step step) {
         long leftMs = deadlineMs - transport.nowMs();
-        if (step instanceof KeyRead.Done done) {
-            result.complete(done.result());
-        } else if (step instanceof KeyRead.Failed failed) {
+        if (step instanceof LeaderRounds.Done) {
+            result.complete(read.result());
+        } else if (step instanceof LeaderRounds.Failed failed) {
             result.completeExceptionally(failed.cause());
-        } else if (step instanceof KeyRead.Retry retry) {
+        } else if (step instanceof LeaderRounds.Retry retry) {
             if (leftMs <= 0) {
                 take(read.onTimeout(retry.cause()));
             } else {
@@ -94,7 +103,7 @@ public final class KeyReader {
             take(read.onTimeout(new KeyReadException(Errors.REQUEST_TIMED_OUT, "the read by key timed out")));
         } else {
             // A task keeps the stack flat, and lets the event loop serve others between synchronous rounds.
-            transport.schedule(0, () -> run(() -> ask(((KeyRead.Ask) step).brokers())));
+            transport.schedule(0, () -> run(() -> ask(((LeaderRounds.Ask) step).brokers())));
         }
     }
 

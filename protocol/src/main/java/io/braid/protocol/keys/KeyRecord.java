@@ -3,22 +3,21 @@ package io.braid.protocol.keys;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * A record that a read by key has found, without its key. Nobody may change its arrays.
+ * A record that a read by key or by header has found. Nobody may change its arrays.
  *
  * @param logAppendTime whether the broker chose the timestamp
  * @param sizeInBytes the size of the record in its decompressed batch
  * @param value null for a tombstone
  * @param encodedHeaders the count and the headers as in a batch, which take far less memory than objects
+ * @param key null unless a read by header has found a record with a key
  */
 @SuppressWarnings("ArrayRecordComponent") // values are not copied, and equals compares their contents
 public record KeyRecord(
@@ -29,7 +28,11 @@ public record KeyRecord(
         boolean logAppendTime,
         int sizeInBytes,
         byte[] value,
-        byte[] encodedHeaders) {
+        byte[] encodedHeaders,
+        byte[] key) {
+    private static final int HAS_VALUE = 1;
+    private static final int HAS_KEY = 2;
+
     /** The bytes that each record counts toward a limit in addition to its size, for its objects on the heap. */
     public static final int OVERHEAD_BYTES = 96;
 
@@ -40,22 +43,25 @@ public record KeyRecord(
 
     /** Decodes the headers, whose values may be null. */
     public List<Header> headers() {
-        ByteBuffer in = ByteBuffer.wrap(encodedHeaders);
         List<Header> headers = new ArrayList<>();
-        for (int left = ByteUtils.readVarint(in); left > 0; left--) {
-            headers.add(new RecordHeader(new String(field(in), StandardCharsets.UTF_8), field(in)));
+        for (EncodedHeaders in = new EncodedHeaders(ByteBuffer.wrap(encodedHeaders)); in.next(); ) {
+            headers.add(new RecordHeader(Utils.utf8(in.name()), Utils.toNullableArray(in.value())));
         }
         return headers;
     }
 
-    private static byte[] field(ByteBuffer in) {
-        int length = ByteUtils.readVarint(in);
-        if (length < 0) {
-            return null;
-        }
-        byte[] bytes = new byte[Objects.checkIndex(length, in.remaining() + 1)];
-        in.get(bytes);
-        return bytes;
+    /** Returns a record that shows only its place, its size, and whether it is a tombstone. */
+    public KeyRecord withoutContent() {
+        return new KeyRecord(
+                partition,
+                offset,
+                leaderEpoch,
+                timestampMs,
+                logAppendTime,
+                sizeInBytes,
+                value == null ? null : new byte[0],
+                new byte[1],
+                null);
     }
 
     /** Returns whether a merge of partitions returns a record before another. The lower partition is older on a tie. */
@@ -71,23 +77,34 @@ public record KeyRecord(
         out.writeSigned(timestampMs);
         out.writeBoolean(logAppendTime);
         out.writeVarint(sizeInBytes);
-        out.writeBoolean(value != null);
+        out.writeByte((byte) ((value == null ? 0 : HAS_VALUE) | (key == null ? 0 : HAS_KEY)));
         if (value != null) {
             out.writeBytes(value);
         }
         out.writeBytes(encodedHeaders);
+        if (key != null) {
+            out.writeBytes(key);
+        }
     }
 
     public static KeyRecord read(ByteReader in) {
+        int partition = in.readVarint();
+        long offset = in.readVarlong();
+        int leaderEpoch = in.readSignedInt();
+        long timestampMs = in.readSigned();
+        boolean logAppendTime = in.readBoolean();
+        int sizeInBytes = in.readVarint();
+        int parts = in.readByte();
         return new KeyRecord(
-                in.readVarint(),
-                in.readVarlong(),
-                in.readSignedInt(),
-                in.readSigned(),
-                in.readBoolean(),
-                in.readVarint(),
-                in.readBoolean() ? in.readBytes() : null,
-                in.readBytes());
+                partition,
+                offset,
+                leaderEpoch,
+                timestampMs,
+                logAppendTime,
+                sizeInBytes,
+                (parts & HAS_VALUE) == 0 ? null : in.readBytes(),
+                in.readBytes(),
+                (parts & HAS_KEY) == 0 ? null : in.readBytes());
     }
 
     @Override
@@ -100,6 +117,7 @@ public record KeyRecord(
                 && logAppendTime == that.logAppendTime
                 && sizeInBytes == that.sizeInBytes
                 && Arrays.equals(value, that.value)
+                && Arrays.equals(key, that.key)
                 && Arrays.equals(encodedHeaders, that.encodedHeaders);
     }
 

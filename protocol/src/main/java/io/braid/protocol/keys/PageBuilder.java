@@ -128,6 +128,7 @@ final class PageBuilder {
         unordered |= partitions > 1;
         // A position in a wide topic has not watched the partitions that could receive the key under another placement.
         boolean unwatched = query.position().isPresent()
+                && query.header().isEmpty()
                 && placement.partitionCount() > KeyPosition.NARROW_PARTITIONS
                 && placement.epoch() != trail.placementEpoch();
         boolean hasLast =
@@ -140,6 +141,9 @@ final class PageBuilder {
     }
 
     private boolean hasRecordOutsideHome(KeyPlacement placement) {
+        if (!query.header().isEmpty()) {
+            return placement.partitionCount() > 1 && query.partition() == KeyQuery.ALL_PARTITIONS && !records.isEmpty();
+        }
         if (placement.isHomeComplete() || query.partition() != KeyQuery.ALL_PARTITIONS) {
             return false;
         }

@@ -174,7 +174,15 @@ class KeyReaderTest {
                             IntStream.range(0, END)
                                     .filter(offset -> random.nextDouble() < density)
                                     .mapToObj(offset -> new KeyRecord(
-                                            partition, offset, 0, offset + random.nextInt(5), false, 10, null, key(0)))
+                                            partition,
+                                            offset,
+                                            0,
+                                            offset + random.nextInt(5),
+                                            false,
+                                            10,
+                                            null,
+                                            key(0),
+                                            null))
                                     .toList());
                 }
             }

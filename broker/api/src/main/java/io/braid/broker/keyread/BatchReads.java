@@ -108,6 +108,11 @@ final class BatchReads {
         };
     }
 
+    private static byte[] field(RecordStream records) throws IOException {
+        int length = records.readVarint();
+        return length < 0 ? null : records.readBytes(length);
+    }
+
     private static int storedSize(RecordStream records) {
         return Math.addExact(records.sizeInBytes(), ByteUtils.sizeOfVarint(records.sizeInBytes()));
     }
@@ -184,7 +189,7 @@ final class BatchReads {
             for (long at = -1; at < to - 1 && records.next() && records.offset() < to; ) {
                 scannedBytes += records.sizeInBytes();
                 at = records.offset();
-                byte[] key = at < from ? null : keys.match(records);
+                byte[] key = at < from ? null : partition.isByHeader() ? keys.get(0) : keys.match(records);
                 if (key == null) {
                     continue;
                 }
@@ -198,8 +203,12 @@ final class BatchReads {
                     from = dropped.offset() + 1;
                 }
                 if (at == offset || heldBytes + bytes <= windowBytes) {
-                    matches.add(new Match(key, copy(batch, records, key)));
-                    heldBytes += bytes;
+                    KeyRecord record = copy(batch, records, key);
+                    if (!partition.isByHeader()
+                            || partition.selects(key, at, record.key(), ByteBuffer.wrap(record.encodedHeaders()))) {
+                        matches.add(new Match(key, record));
+                        heldBytes += bytes;
+                    }
                 } else if (at < offset) {
                     from = at + 1;
                 } else {
@@ -214,8 +223,8 @@ final class BatchReads {
             if (large != null && size > windowBytes) {
                 large.admit(partition, records.offset(), key, size);
             }
-            int length = large == null ? -1 : records.readVarint();
-            byte[] value = length < 0 ? null : records.readBytes(length);
+            byte[] ownKey = partition.isByHeader() ? field(records) : null;
+            byte[] value = large == null ? null : field(records);
             return new KeyRecord(
                     partition.partition(),
                     records.offset(),
@@ -224,7 +233,8 @@ final class BatchReads {
                     BatchHeader.isLogAppendTime(batch, 0),
                     size,
                     value,
-                    large == null ? new byte[1] : records.readBytes(records.remaining()));
+                    large == null ? new byte[1] : records.readBytes(records.remaining()),
+                    ownKey);
         }
     }
 }

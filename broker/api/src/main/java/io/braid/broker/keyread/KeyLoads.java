@@ -13,7 +13,10 @@ import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysRequest.Listing;
 import io.braid.protocol.keys.ReadKeysResponse;
+import io.braid.protocol.text.KeyText;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -80,8 +83,10 @@ public final class KeyLoads {
         require(keys <= KeyApis.MAX_KEYS, "keys", keys, "the maximum is " + KeyApis.MAX_KEYS);
         require(request.partition() >= KeyQuery.ALL_PARTITIONS, "partition", request.partition(), "the minimum is -1");
         require(request.timestampMs() >= KeyQuery.NO_TIME, "timestampMs", request.timestampMs(), "the minimum is -1");
-        require(request.maxRecords() > 0 || keys == 0, "maxRecords", request.maxRecords(), "the minimum is 1");
-        require(request.maxBytes() > 0 || keys == 0, "maxBytes", request.maxBytes(), "the minimum is 1");
+        require(request.maxRecords() > 0 || request.isProbe(), "maxRecords", request.maxRecords(), "the minimum is 1");
+        require(request.maxBytes() > 0 || request.isProbe(), "maxBytes", request.maxBytes(), "the minimum is 1");
+        require(request.header().isEmpty() || keys == 1, "keys", keys, "a read by header needs a single value");
+        request.listing().ifPresent(listing -> validate(request, listing));
         if (ReadKeysHandler.hasPosition(request)) {
             require(keys == 1, "keys", keys, "a read from a position needs a single key");
             require(request.timestampMs() < 0, "timestampMs", request.timestampMs(), "the read has a position");
@@ -90,6 +95,29 @@ public final class KeyLoads {
         } else {
             require(request.position().isEmpty(), "positionTopicId", 0, "a position needs a topic id");
         }
+    }
+
+    private static void validate(ReadKeysRequest request, Listing listing) {
+        require(request.keys().isEmpty(), "keys", request.keys().size(), "a listing has no keys");
+        require(
+                request.backward()
+                        && request.maxRecords() == 1
+                        && request.timestampMs() == KeyQuery.NO_TIME
+                        && request.partition() == KeyQuery.ALL_PARTITIONS,
+                "maxRecords",
+                request.maxRecords(),
+                "a listing reads one record backward from the end of all partitions");
+        require(
+                listing.limit() > 0 && listing.limit() <= KeyApis.MAX_LISTED_KEYS,
+                "limit",
+                listing.limit(),
+                "the range is 1 to " + KeyApis.MAX_LISTED_KEYS);
+        int longest = Math.max(listing.prefix().length, listing.from().length - 1);
+        require(
+                longest <= KeyApis.MAX_LISTED_KEY_BYTES,
+                "key length",
+                longest,
+                "the maximum is " + KeyApis.MAX_LISTED_KEY_BYTES);
     }
 
     private static void require(boolean valid, String name, long value, String cause) {
@@ -101,7 +129,7 @@ public final class KeyLoads {
 
     private TopicImage authorizedTopic(Caller caller, ClusterImage image, ReadKeysRequest request) {
         String name = request.topic();
-        AclOperation operation = request.keys().isEmpty() ? AclOperation.DESCRIBE : AclOperation.READ;
+        AclOperation operation = request.isProbe() ? AclOperation.DESCRIBE : AclOperation.READ;
         if (!service.authorizer().allowsOnTopic(caller, operation, name)) {
             throw new KeyReadException(
                     Errors.TOPIC_AUTHORIZATION_FAILED,
@@ -117,6 +145,14 @@ public final class KeyLoads {
                             + (topic.storesUserRecords()
                                     ? "set key.index=true to read it by key"
                                     : "key.index is not available for views and internal topics"));
+        }
+        if (!request.header().isEmpty()
+                && !settings.apply(image, topic).indexedHeaders().contains(request.header())) {
+            throw new KeyReadException(
+                    KeyReadException.NO_INDEX,
+                    "topic " + name + " does not index the header "
+                            + KeyText.quote(request.header().getBytes(StandardCharsets.UTF_8)) + "; add it to "
+                            + TopicImage.KEY_INDEX_HEADERS);
         }
         if (request.partition() >= topic.partitionCount()) {
             throw new KeyReadException(

@@ -58,7 +58,7 @@ final class KeyMerge {
         // Looking ahead usually spares the client a request for an empty page. For the latest records of many keys, it
         // would
         // read a second block per key, and nobody requests that page.
-        if (!(request.backward() && request.keys().size() > 1 && records.size() == request.maxRecords())) {
+        if (!(request.backward() && request.keys().size() != 1 && records.size() == request.maxRecords())) {
             for (PartitionHistory history : histories) {
                 var unused = history.records().hasCandidate();
             }
@@ -160,7 +160,7 @@ final class KeyMerge {
                 partial,
                 erased,
                 noneEarlier,
-                topic.ordered() ? 0 : withRecords,
+                topic.ordered() || !request.header().isEmpty() ? 0 : withRecords,
                 passedGivenUp);
     }
 }

@@ -28,7 +28,7 @@ final class KeySearch {
     private final ReadKeysRequest request;
     private final TopicTraits topic;
     private final ReadWork work;
-    private final RequestKeys keys;
+    private RequestKeys keys;
     private final Map<Integer, ShardRead> shardsById = new LinkedHashMap<>();
     private final List<ShardRead> shards;
     private final Map<Integer, PartitionRead> partitions = new HashMap<>();
@@ -56,7 +56,7 @@ final class KeySearch {
         for (int i = 0; i < plan.shards().size(); i++) {
             if (plan.shardLeaders().get(i) == brokerId) {
                 int shardId = plan.shards().get(i);
-                shardsById.put(shardId, new ShardRead(shardId, plan.topic(), work));
+                shardsById.put(shardId, new ShardRead(shardId, plan.topic(), request.header(), work));
             }
         }
         shards = new ArrayList<>(shardsById.values());
@@ -79,12 +79,24 @@ final class KeySearch {
         return keys;
     }
 
+    /** Reads the candidates of a listing. Call it before {@link #discover}. */
+    void select(List<byte[]> candidates) {
+        keys = new RequestKeys(candidates);
+        keyCount = candidates.size();
+    }
+
     /** Finds the partitions of a wide topic that have the keys. Their shards must then be captured again. */
     void discover() throws IOException {
         while (discoveredKeys < keyCount) {
-            findPartitions(keys.get(discoveredKeys));
+            byte[] key = keys.get(discoveredKeys);
+            int only = ReadPlan.onlyPartition(plan.placement(), request, key);
+            if (only >= 0) {
+                found.add(only);
+            } else {
+                findPartitions(key);
+            }
             found.forEach(this::include);
-            plan.placement().likelyPartitions(keys.get(discoveredKeys)).forEach(this::include);
+            watched().forEach(this::include);
             found.clear();
             discoveredKeys++;
             if (partitions.size() >= MAX_DISCOVERED || work.isExhausted()) {
@@ -101,7 +113,8 @@ final class KeySearch {
             if (found.size() > KeyApis.MAX_PARTITIONS) {
                 throw new KeyReadException(
                         Errors.POLICY_VIOLATION,
-                        "key " + KeyText.quote(key) + " is in more than " + KeyApis.MAX_PARTITIONS
+                        (request.header().isEmpty() ? "key " : "the header's value ") + KeyText.quote(key)
+                                + " is in more than " + KeyApis.MAX_PARTITIONS
                                 + " partitions of topic " + request.topic()
                                 + " on one broker; read it from one partition at a time");
             }
@@ -129,7 +142,9 @@ final class KeySearch {
         if (request.keys().size() != 1) {
             return List.of();
         }
-        return plan.isWide() ? plan.placement().likelyPartitions(keys.get(0)) : plan.partitions();
+        return plan.isWide() && request.header().isEmpty()
+                ? plan.placement().likelyPartitions(keys.get(0))
+                : plan.partitions();
     }
 
     /** Returns the position in each watched partition if it lacks the key. */
@@ -227,7 +242,7 @@ final class KeySearch {
                     partitions.get(only),
                     only >= 0 ? Map.of() : watchedEnds(),
                     only < 0 && isAddedOvertaken(),
-                    mayLackOldest(only) || passesLostRecords(only),
+                    request.listing().isEmpty() && (mayLackOldest(only) || passesLostRecords(only)),
                     partition -> partitions.get(partition).snapshot().leaderEpoch());
             results.add(result);
             recordBytes += merge.bytes();
@@ -262,7 +277,7 @@ final class KeySearch {
     /** Returns the key's home if the request reads every partition that can have the key, or else -1. */
     private int versionedHome(byte[] key) {
         KeyPlacement placement = plan.placement();
-        int home = placement.hasHomes() ? placement.home(key) : -1;
+        int home = placement.hasHomes() && request.header().isEmpty() ? placement.home(key) : -1;
         return request.partition() == KeyQuery.ALL_PARTITIONS
                         || (request.partition() == home && placement.isHomeComplete())
                 ? home

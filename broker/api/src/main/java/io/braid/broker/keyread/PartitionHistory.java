@@ -98,6 +98,9 @@ final class PartitionHistory {
      * @param compacted whether a later record can have replaced it
      */
     boolean hasEarlier(boolean compacted) throws IOException {
+        if (compacted && partition.isByHeader()) {
+            return true; // A record with another value can have replaced it.
+        }
         if (earlier == null) {
             boolean replaceable = compacted && partition.erasedBelow(key) == 0;
             earlier = walk(true, logStart, replaceable ? end : Math.min(start, end));

@@ -11,10 +11,12 @@ import io.braid.log.keys.RecordCopy;
 import io.braid.log.read.MissingOffsets;
 import io.braid.log.read.OffsetAndTimestamp;
 import io.braid.log.read.PartitionView;
+import io.braid.protocol.keys.EncodedHeaders;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.records.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +33,10 @@ final class PartitionRead extends ResolvedPartition {
 
     private final String topicName;
     private final ShardRead shard;
+
+    /** Null in a read by key. */
+    private final byte[] header;
+
     private PartitionSnapshot snapshot;
     private ErasureIndex erasures;
 
@@ -51,6 +57,7 @@ final class PartitionRead extends ResolvedPartition {
         super(topic, partition);
         this.topicName = topic.name();
         this.shard = shard;
+        this.header = shard.header().isEmpty() ? null : shard.header().getBytes(StandardCharsets.UTF_8);
     }
 
     void capture(Shards.Snapshots snapshots, ColdPartitions cold) {
@@ -113,9 +120,20 @@ final class PartitionRead extends ResolvedPartition {
                 : lookup().ascending(key, storedAs(), position);
     }
 
-    /** Returns the offset below which a key's records are erased, although the log may still have them. */
+    /** Returns whether the read has the value of a header in place of a key. */
+    boolean isByHeader() {
+        return header != null;
+    }
+
+    /** Returns the offset below which a key's records are erased, although the log may still have them. It is 0 for a header's value. */
     long erasedBelow(byte[] key) {
-        return erasures.erasedBelow(topicId(), partition(), key);
+        return isByHeader() ? 0 : erasures.erasedBelow(topicId(), partition(), key);
+    }
+
+    /** Returns whether a read by header returns a record, whose key may be null. */
+    boolean selects(byte[] value, long offset, byte[] recordKey, ByteBuffer headers) {
+        return EncodedHeaders.contain(headers, header, value)
+                && (recordKey == null || offset >= erasures.erasedBelow(topicId(), partition(), recordKey));
     }
 
     /** Returns a batch without the dead letters of erased records. */
@@ -165,7 +183,7 @@ final class PartitionRead extends ResolvedPartition {
                 || (copy.knowsSuccessors()
                         && !copy.isTransactional()
                         && !copy.isTombstone()
-                        && candidates(key, offset + 1, false).next() == KeyLookup.END);
+                        && !lookup().hasLater(key, storedAs(), offset));
     }
 
     /** Returns the first offset with at least the request's timestamp, whatever its key, or else the end. Blocks. */

@@ -23,6 +23,7 @@ import io.braid.protocol.text.KeyText;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +66,10 @@ final class ReadKeysRound {
     private boolean confirmed;
     private ReadPlan plan;
     private KeySearch search;
+
+    /** Null unless the request is a listing. */
+    private KeyListing listing;
+
     private BatchReads batches;
     private int maxBytes;
 
@@ -103,7 +108,10 @@ final class ReadKeysRound {
             if (search.shards().size() > INLINE_ITEMS) {
                 work.requireReader();
             }
-            Step first = plan.isWide() ? this::discover : this::read;
+            listing = request.listing()
+                    .map(wanted -> new KeyListing(wanted, search.shards(), work))
+                    .orElse(null);
+            Step first = listing != null ? this::list : plan.isWide() ? this::discover : this::read;
             if (leadership.isRecent().test(imageVersion)) {
                 capture(first);
             } else {
@@ -155,10 +163,16 @@ final class ReadKeysRound {
         }
     }
 
+    private void list() throws IOException {
+        openShards();
+        search.select(listing.candidates());
+        run(this::discover);
+    }
+
     private void discover() throws IOException {
         openShards();
         search.discover();
-        if (request.keys().isEmpty()) {
+        if (request.isProbe()) {
             respond(List.of());
         } else {
             capture(this::read);
@@ -225,7 +239,8 @@ final class ReadKeysRound {
         if (bytes > limit) {
             throw new KeyReadException(
                     Errors.MESSAGE_TOO_LARGE,
-                    "the record of key " + KeyText.quote(key) + " at offset " + offset + " in " + partition + " has "
+                    (request.header().isEmpty() ? "the record of key " + KeyText.quote(key) : "the record")
+                            + " at offset " + offset + " in " + partition + " has "
                             + bytes + " bytes, but a read by key can return at most " + limit
                             + "; fetch it by offset, or raise the broker's heap");
         }
@@ -252,18 +267,20 @@ final class ReadKeysRound {
         quota.charge(bytes);
         KeyPlacement placement = plan.placement();
         finish(new ReadKeysResponse(
-                Errors.NONE,
-                "",
-                -1,
-                quota.throttleTimeMs(),
-                brokerId,
-                topic.id(),
-                placement.partitioner().id(),
-                placement.partitionCount(),
-                placement.epoch(),
-                plan.layout(),
-                plan.leaders(),
-                results));
+                        Errors.NONE,
+                        "",
+                        -1,
+                        quota.throttleTimeMs(),
+                        brokerId,
+                        topic.id(),
+                        placement.partitioner().id(),
+                        placement.partitionCount(),
+                        placement.epoch(),
+                        plan.layout(),
+                        plan.leaders(),
+                        listing == null ? results : List.of())
+                .withHeader(request.header())
+                .withListed(Optional.ofNullable(listing).map(found -> found.result(results))));
     }
 
     /** Reports consecutive records of a partition together, and returns the size of all. */

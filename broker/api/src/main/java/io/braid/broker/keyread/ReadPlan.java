@@ -51,7 +51,9 @@ record ReadPlan(
         if (request.partition() != KeyQuery.ALL_PARTITIONS) {
             return request.partition();
         }
-        return placement.isHomeComplete() ? placement.home(key) : -1;
+        return placement.isHomeComplete() && (request.header().isEmpty() || placement.partitionCount() == 1)
+                ? placement.home(key)
+                : -1;
     }
 
     /** Creates plans. Thread-safe. */
@@ -83,13 +85,13 @@ record ReadPlan(
                             Errors.LEADER_NOT_AVAILABLE,
                             "shard " + shard + ", which has a part of topic " + topic.name() + ", has no leader");
                 }
-                if (!request.keys().isEmpty() && image.erasures().unwritable().contains(topic.id())) {
+                if (!request.isProbe() && image.erasures().unwritable().contains(topic.id())) {
                     throw new KeyReadException(
                             KeyReadException.NOT_READY,
                             "the restored cluster has not hidden the erased keys of " + topic.name()
                                     + " yet; see braid erasures");
                 }
-                if (!request.keys().isEmpty() && image.restores().blocksShard(topic, shard)) {
+                if (!request.isProbe() && image.restores().blocksShard(topic, shard)) {
                     throw new KeyReadException(
                             KeyReadException.NOT_READY,
                             "topic " + topic.name() + " is being restored; see braid topics restores");

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Iterates over the records of one key in a range of one partition, by checking the index's candidates. It reads the log
+ * Iterates over the records of one key, or of one value of a header, in a range of one partition, by checking the index's candidates. It reads the log
  * only for those without a usable copy. It keeps only the offset and timestamp of its next record, the <em>head</em>, so that a merge of many walks holds no values. Used by one
  * thread at a time.
  */
@@ -101,11 +101,20 @@ final class RecordWalk {
             following = first == candidate ? UNREAD : first; // A merge may have dropped the candidate.
         }
         RecordCopy copy = following == UNREAD ? offsets.copy() : null;
-        if (copy != null && (hasHead || partition.stillHas(key, candidate, copy))) {
+        if (copy != null && (hasHead || isUsable(copy))) {
             return copy;
         }
         following = following == UNREAD ? offsets.next() : following;
         return null;
+    }
+
+    private boolean isUsable(RecordCopy copy) throws IOException {
+        if (!partition.isByHeader()) {
+            return partition.stillHas(key, candidate, copy);
+        }
+        batches.work().spend(ReadWork.LOOKUP_BYTES); // The copy is stored under the record's key.
+        return partition.selects(key, candidate, offsets.recordKey(), copy.headers())
+                && partition.stillHas(offsets.recordKey(), candidate, copy);
     }
 
     private void examineBatch() throws IOException {
@@ -206,7 +215,7 @@ final class RecordWalk {
         RecordCopy copy = copy();
         if (copy != null) {
             batches.work().spend(copy.sizeInBytes());
-            return copy.toRecord(partition.partition(), candidate);
+            return copy.toRecord(partition.partition(), candidate, offsets.recordKey());
         }
         KeyRecord record =
                 batches.read(partition, candidate, following, backward, wanted).find(candidate, key);

@@ -1,6 +1,7 @@
 package io.braid.broker.keyread;
 
 import io.braid.broker.shard.ColdPartitions;
+import io.braid.broker.shard.ErasureIndex;
 import io.braid.broker.shard.Shards;
 import io.braid.image.TopicImage;
 import io.braid.log.keys.KeyIndexView;
@@ -17,17 +18,27 @@ final class ShardRead {
     private final int shardId;
     private final TopicImage topic;
     private final ReadWork work;
+
+    /** The header whose values take the place of keys, or empty. */
+    private final String header;
+
     private final List<PartitionRead> partitions = new ArrayList<>(2);
     private final ColdPartitions cold = new ColdPartitions();
 
     /** Null unless this broker was the shard's settled leader. */
     private KeyIndexView index;
 
+    private ErasureIndex erasures;
     private int capturedPartitions;
     private KeyLookup lookup;
     private boolean lookupMayBlock;
 
     ShardRead(int shardId, TopicImage topic, ReadWork work) {
+        this(shardId, topic, "", work);
+    }
+
+    ShardRead(int shardId, TopicImage topic, String header, ReadWork work) {
+        this.header = header;
         this.shardId = shardId;
         this.topic = topic;
         this.work = work;
@@ -35,6 +46,10 @@ final class ShardRead {
 
     int shardId() {
         return shardId;
+    }
+
+    String header() {
+        return header;
     }
 
     ReadWork work() {
@@ -61,6 +76,7 @@ final class ShardRead {
             partitions.forEach(partition -> partition.capture(shard, cold));
             capturedPartitions = partitions.size();
             index = shard.keyIndex();
+            erasures = shard.erasures();
         }
     }
 
@@ -84,7 +100,7 @@ final class ShardRead {
     KeyLookup lookup() throws IOException {
         if (lookup == null || lookupMayBlock != work.mayBlock()) {
             KeyLookup earlier = lookup;
-            lookup = index.open(topic.id(), work.mayBlock());
+            lookup = index.open(topic.id(), header, work.mayBlock());
             lookupMayBlock = work.mayBlock();
             if (earlier != null) {
                 earlier.close();
@@ -103,6 +119,28 @@ final class ShardRead {
             }
         }
         work.spend(ReadWork.LOOKUP_BYTES);
+    }
+
+    /** Returns whether a listing may omit keys of this shard. */
+    boolean mayLackKeys() throws IOException {
+        return index.lacksRecords() || lookup().hasLongKeys();
+    }
+
+    /** Returns whether an unfinished erasure covers all candidates of a key in this shard. */
+    boolean isErased(byte[] key) throws IOException {
+        if (!erasures.topicIds().contains(topic.id())) {
+            return false;
+        }
+        work.spend(ReadWork.LOOKUP_BYTES);
+        for (int storedAs : lookup().partitions(key)) {
+            int partition = topic.partitionAt(storedAs);
+            if (partition >= 0
+                    && lookup().descending(key, storedAs, Long.MAX_VALUE).next()
+                            >= erasures.erasedBelow(topic.id(), partition, key)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Releases the snapshots. Another {@link #capture} may follow. */

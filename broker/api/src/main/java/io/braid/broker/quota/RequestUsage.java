@@ -8,6 +8,7 @@ import io.braid.protocol.scan.ScanFetchResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -194,8 +195,11 @@ final class RequestUsage {
     }
 
     private static long bytes(ReadKeysResponse response) {
-        return response.results().stream()
-                .flatMap(result -> result.records().stream())
+        return Stream.concat(
+                        response.results().stream().flatMap(result -> result.records().stream()),
+                        response.listed().stream()
+                                .flatMap(listed -> listed.keys().stream())
+                                .map(ReadKeysResponse.ListedKey::latest))
                 .mapToLong(KeyRecord::sizeInBytes)
                 .sum();
     }

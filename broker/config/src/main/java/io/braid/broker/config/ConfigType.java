@@ -180,10 +180,16 @@ public record ConfigType<T>(Wire wire, String allowed, String unit, Parser<T> pa
 
     /** A comma-separated list that may be empty. Duplicates are removed. */
     public static <T> ConfigType<List<T>> setOf(String allowed, Parser<T> element) {
-        return of(
-                Wire.LIST,
-                allowed,
-                text -> split(text).map(element::parse).distinct().toList());
+        return setOf(allowed, element, Integer.MAX_VALUE);
+    }
+
+    /** Like the other overload, with a limit on the number of distinct values. */
+    public static <T> ConfigType<List<T>> setOf(String allowed, Parser<T> element, int maxValues) {
+        return of(Wire.LIST, allowed, text -> {
+            List<T> values = split(text).map(element::parse).distinct().toList();
+            require(values.size() <= maxValues);
+            return values;
+        });
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -88,6 +89,12 @@ public final class TopicConfigs {
                 return Optional.of(new ConfigProblem(
                         key.name(), value, "applies only to views and requires " + TopicKeys.VIEW_OF.name()));
             }
+        }
+        if (!effective(TopicKeys.KEY_INDEX_HEADERS, overrides, dynamic).isEmpty()
+                && !overrides.containsKey(TopicKeys.KEY_INDEX.name())) {
+            String name = TopicKeys.KEY_INDEX_HEADERS.name();
+            return Optional.of(
+                    new ConfigProblem(name, overrides.get(name), "needs the key index; also set key.index=true"));
         }
         String partitioner = overrides.get(KeyPartitioner.CONFIG);
         if (KeyPartitioner.named(partitioner) != KeyPartitioner.NONE
@@ -230,6 +237,7 @@ public final class TopicConfigs {
                 tiered ? LocalRetention.TIME.limit(value) : -1,
                 tiered ? LocalRetention.SIZE.limit(value) : -1,
                 effective(TopicKeys.KEY_INDEX, overrides, dynamic) && !overrides.containsKey(TopicKeys.VIEW_OF.name()),
+                Set.copyOf(effective(TopicKeys.KEY_INDEX_HEADERS, overrides, dynamic)),
                 schema(RecordPart.KEY, overrides, dynamic),
                 schema(RecordPart.VALUE, overrides, dynamic));
     }

@@ -178,6 +178,19 @@ public final class TopicKeys {
             "Whether each replica keeps an index from record keys to offsets, so that clients can read by key."
                     + " Existing records are indexed in the background. Views and internal topics have no index.");
 
+    private static final int MAX_INDEXED_HEADERS = 8;
+
+    public static final ConfigKey<List<String>> KEY_INDEX_HEADERS = key(
+            TopicImage.KEY_INDEX_HEADERS,
+            setOf(
+                    "a list of up to " + MAX_INDEXED_HEADERS
+                            + " header names, each with 1 to 64 characters and no control character",
+                    checked(name -> name.matches("\\P{Cntrl}+") && name.length() <= 64),
+                    MAX_INDEXED_HEADERS),
+            "",
+            "The headers by whose values clients can read records. Names are case-sensitive. It needs `key.index`."
+                    + " Existing records are indexed in the background.");
+
     public static final ConfigKey<Boolean> KEY_HISTORY = key(
             TopicImage.KEY_HISTORY,
             bool(),
@@ -230,7 +243,8 @@ public final class TopicKeys {
             RecordPart.KEY.strategyKey(),
             RecordPart.VALUE.strategyKey());
 
-    private static final List<ConfigKey<?>> READ_BY_KEY_KEYS = List.of(KEY_INDEX, KEY_HISTORY, KEY_PARTITIONER);
+    private static final List<ConfigKey<?>> READ_BY_KEY_KEYS =
+            List.of(KEY_INDEX, KEY_INDEX_HEADERS, KEY_HISTORY, KEY_PARTITIONER);
 
     private static final List<ConfigKey<?>> STREAM_KEYS =
             List.of(STREAM_CONTENT_TYPE, STREAM_TTL_SECONDS, STREAM_HAS_EXPIRY_TIME, STREAM_HAS_INITIAL_APPEND);

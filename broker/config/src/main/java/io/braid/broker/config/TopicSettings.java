@@ -3,6 +3,7 @@ package io.braid.broker.config;
 import io.braid.log.compact.TopicCompaction;
 import io.braid.log.config.Durability;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The effective settings of one topic that the data path uses. Immutable.
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param localRetentionMs the time limit for the local copy of archived records, or -1 for none or if not tiered
  * @param localRetentionBytes the size limit per partition for that copy, or -1 for none or if not tiered
  * @param keyIndex whether the topic has a key index, which is false for a view even if a rule sets key.index
+ * @param indexedHeaders the headers in that index, if there is one
  */
 public record TopicSettings(
         boolean compact,
@@ -47,6 +49,7 @@ public record TopicSettings(
         long localRetentionMs,
         long localRetentionBytes,
         boolean keyIndex,
+        Set<String> indexedHeaders,
         Schema keySchema,
         Schema valueSchema) {
 

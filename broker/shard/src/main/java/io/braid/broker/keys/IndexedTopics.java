@@ -7,6 +7,7 @@ import io.braid.image.ImageChanges;
 import io.braid.image.TopicImage;
 import io.braid.log.keys.Decompressor;
 import io.braid.log.keys.KeyIndexPolicy;
+import io.braid.log.keys.KeyIndexPolicy.Setting;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,16 @@ final class IndexedTopics implements KeyIndexPolicy {
         return image.peekTopic(topic)
                 .map(found -> isIndexed(image, found) ? Setting.INDEXED : Setting.NOT_INDEXED)
                 .orElse(Setting.UNKNOWN);
+    }
+
+    @Override
+    public Set<String> headers(Uuid topic) {
+        ClusterImage image = newest.get();
+        return image.peekTopic(topic).map(found -> headers(image, found)).orElse(Set.of());
+    }
+
+    private Set<String> headers(ClusterImage image, TopicImage topic) {
+        return isIndexed(image, topic) ? settings.of(image, topic).indexedHeaders() : Set.of();
     }
 
     @Override
@@ -89,7 +100,8 @@ final class IndexedTopics implements KeyIndexPolicy {
 
     private boolean isToggled(ClusterImage before, ClusterImage image, TopicImage topic) {
         return before.peekTopic(topic.id())
-                .filter(old -> isIndexed(before, old) != isIndexed(image, topic))
+                .filter(old -> isIndexed(before, old) != isIndexed(image, topic)
+                        || !headers(before, old).equals(headers(image, topic)))
                 .isPresent();
     }
 

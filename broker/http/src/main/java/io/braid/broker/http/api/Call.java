@@ -40,9 +40,17 @@ public record Call(
     /** The path variable for a record key, whose value has one character per byte. */
     static final String KEY = "key";
 
+    /** The path variable for the value of a header, which has the same form. */
+    static final String VALUE = "value";
+
     /** Returns the bytes of the path variable {@code key}, or empty if the route has none. */
     public Optional<byte[]> key() {
         return Optional.ofNullable(path.get(KEY)).map(bytes -> bytes.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns the bytes of the path variable {@code value}. */
+    public byte[] value() {
+        return path.get(VALUE).getBytes(StandardCharsets.ISO_8859_1);
     }
 
     public String path(String variable) {

@@ -10,6 +10,8 @@ public record Permission(Operation operation, Target target) {
         TOPIC,
         /** The path variable {@code topic}, and the parameter {@code key} if the request has it. */
         FILTERED_TOPIC,
+        /** The path variable {@code topic}, and all keys that start with the parameter {@code prefix}. */
+        KEY_RANGE,
         /** The path of a Durable Stream. */
         STREAM,
         /** The path variable {@code group}. */
@@ -24,6 +26,7 @@ public record Permission(Operation operation, Target target) {
 
     public static final Permission READ_TOPIC = new Permission(Operation.READ, Target.TOPIC);
     public static final Permission READ_FILTERED_TOPIC = new Permission(Operation.READ, Target.FILTERED_TOPIC);
+    public static final Permission LIST_KEYS = new Permission(Operation.READ, Target.KEY_RANGE);
     public static final Permission WRITE_TOPIC = new Permission(Operation.WRITE, Target.TOPIC);
     public static final Permission APPEND = new Permission(Operation.WRITE, Target.KEYS_IN_BODY);
     public static final Permission RECEIVE = new Permission(Operation.READ, Target.GROUP_AND_TOPIC);

@@ -122,7 +122,7 @@ public final class Router {
                 if (names[i] != null) {
                     variables.put(
                             names[i],
-                            names[i].equals(Call.KEY)
+                            names[i].equals(Call.KEY) || names[i].equals(Call.VALUE)
                                     ? UrlDecoding.pathBytes(given[i])
                                     : UrlDecoding.pathSegment(given[i]));
                 }

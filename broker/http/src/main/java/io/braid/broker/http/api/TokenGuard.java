@@ -39,6 +39,9 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
             "maxBytes",
             "maxValue",
             "lastEventId",
+            "prefix",
+            "after",
+            "latest",
             "decode",
             "valueSchema",
             "valueMessage");
@@ -56,6 +59,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         switch (needed.target()) {
             case TOPIC, STREAM -> require(scope, operation, topic, call.key());
             case FILTERED_TOPIC -> require(scope, operation, topic, filterKey(call));
+            case KEY_RANGE -> requireRange(scope, topic, call.query().text("prefix", ""));
             case GROUP -> requireGroup(scope, call);
             case KEYS_IN_BODY -> {
                 checkParameters(scope, call.query());
@@ -149,6 +153,17 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
 
     private static String topicOf(JsonNode object) {
         return Call.string(object, "topic").orElseThrow(() -> HttpError.invalid("the field topic is required"));
+    }
+
+    /** A key that the token names is no valid prefix, because other keys can start with it. */
+    private static void requireRange(TokenScope scope, String topic, String prefix) {
+        if (scope.limitsKeys() && scope.keyPrefix().filter(prefix::startsWith).isEmpty()) {
+            throw denied("all keys with prefix=" + prefix
+                    + scope.keyPrefix()
+                            .map(own -> "; use a prefix that starts with " + own)
+                            .orElse("; a listing needs a token with a keyPrefix"));
+        }
+        require(scope, Operation.READ, topic, Optional.of(prefix.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static void requireGroup(TokenScope scope, Call call) {

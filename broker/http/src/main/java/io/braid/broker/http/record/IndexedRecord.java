@@ -17,6 +17,7 @@ final class IndexedRecord implements Record {
     private final int headerCount;
     private Header[] headers; // decoded on first use
 
+    /** @param key null for a record without a key */
     IndexedRecord(byte[] key, KeyRecord found) {
         this.key = key;
         this.found = found;
@@ -76,17 +77,17 @@ final class IndexedRecord implements Record {
 
     @Override
     public int keySize() {
-        return key.length;
+        return hasKey() ? key.length : -1;
     }
 
     @Override
     public boolean hasKey() {
-        return true;
+        return key != null;
     }
 
     @Override
     public ByteBuffer key() {
-        return ByteBuffer.wrap(key);
+        return hasKey() ? ByteBuffer.wrap(key) : null;
     }
 
     @Override

@@ -9,23 +9,30 @@ import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.KeySource.Found;
 import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyList;
+import io.braid.protocol.keys.KeyListPosition;
+import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Reads a page of a key's history, or the latest records of many keys, with whole values. Used by one thread at a time. */
+/** Reads a page of a history or of a listing, or the latest records of many keys, with whole values. Used by one thread at a time. */
 final class KeyReading {
     private static final String TIME = "time:";
     private static final String LAST = "last:";
+    private static final int DEFAULT_LISTED_KEYS = 100;
 
     private enum Direction {
         FORWARD,
@@ -53,11 +60,19 @@ final class KeyReading {
     }
 
     CompletableFuture<Response> history(byte[] key) {
+        return history(KeyQuery.history(topic.name(), key, 1));
+    }
+
+    CompletableFuture<Response> byHeader(String name, byte[] value) {
+        return history(KeyQuery.history(topic.name(), value, 1).ofHeader(name));
+    }
+
+    private CompletableFuture<Response> history(KeyQuery selection) {
         Query parameters = call.query();
         boolean backward = parameters.enumValue("direction", Direction.FORWARD) == Direction.BACKWARD;
         int limit = parameters.number("limit", HttpLimits.MAX_PAGE_ELEMENTS, 1, HttpLimits.MAX_PAGE_ELEMENTS);
         String from = parameters.text("from").orElse(backward ? "latest" : "earliest");
-        KeyQuery query = KeyQuery.history(topic.name(), key, limit).backward(backward);
+        KeyQuery query = selection.withLimits(limit, selection.maxBytes()).backward(backward);
         if (from.startsWith(LAST) || from.equals("latest")) {
             int count = from.equals("latest") ? 0 : lastCount(from, backward);
             if (!backward) {
@@ -67,7 +82,7 @@ final class KeyReading {
             long nowMs = call.client().runtime().wallMs();
             query = query.fromTime(Math.max(0, Query.searchTime(from.substring(TIME.length()), nowMs)));
         } else if (!from.equals("earliest")) {
-            query = query.from(position(from, key));
+            query = query.from(position(from, query));
         } else if (backward) {
             throw HttpError.invalid("from=earliest has no earlier records; omit from, or omit direction=backward");
         }
@@ -76,7 +91,7 @@ final class KeyReading {
 
     private CompletableFuture<Response> page(KeyQuery query) {
         int limit = query.maxRecords();
-        return read(query, pages -> history(query.keys().get(0), pages.get(0), query.backward(), limit));
+        return read(query, pages -> history(query.subject(), pages.get(0), query.backward(), limit));
     }
 
     private static int lastCount(String from, boolean backward) {
@@ -91,29 +106,36 @@ final class KeyReading {
         return count;
     }
 
-    private KeyPosition position(String from, byte[] key) {
-        return HistoryCursors.parse(from, Optional.of(key))
-                .or(() -> HistoryCursors.ofId(from, topic, key))
+    private KeyPosition position(String from, KeyQuery query) {
+        return HistoryCursors.parse(from, Optional.of(query.subject()))
+                .or(() ->
+                        query.header().isEmpty() ? HistoryCursors.ofId(from, topic, query.subject()) : Optional.empty())
                 .orElseThrow(() -> invalidStart(from));
     }
 
     private static HttpError invalidStart(String from) {
         return HttpError.invalid("invalid from=" + from + "; use earliest, latest, time:2026-12-31T23:59:59Z,"
                 + " time:MILLISECONDS, time:15m, last:1 to last:" + HttpLimits.MAX_PAGE_ELEMENTS
-                + ", an event id, or the cursor of an earlier response for the same key");
+                + ", a key's event id, or the cursor of an earlier response for the same key or header");
     }
 
     private CompletableFuture<Response> read(KeyQuery query, Function<List<Found>, Response> respond) {
-        return source.loadPage(query, decoder, task -> readings.submit(call.holder(), task), pages -> {
-            try {
-                return respond.apply(pages);
-            } catch (HttpError e) {
-                KeySource.requireOverQuota(e); // a client without the memory for a page still gets its start
-                heldBytes = 0;
-                maxBytes = KeySource.SMALL_BYTES;
-                return respond.apply(pages);
-            }
-        });
+        return source.loadPage(query, decoder, this::inTurn, pages -> withinMemory(() -> respond.apply(pages)));
+    }
+
+    private CompletableFuture<Void> inTurn(Supplier<CompletableFuture<Void>> task) {
+        return readings.submit(call.holder(), task);
+    }
+
+    private Response withinMemory(Supplier<Response> respond) {
+        try {
+            return respond.get();
+        } catch (HttpError e) {
+            KeySource.requireOverQuota(e); // a client without the memory for a page still gets its start
+            heldBytes = 0;
+            maxBytes = KeySource.SMALL_BYTES;
+            return respond.get();
+        }
     }
 
     /** Requires a turn. */
@@ -134,15 +156,14 @@ final class KeyReading {
             Found newest = pages.get(0);
             if (isComplete(newest, backward.maxRecords())) {
                 return CompletableFuture.completedFuture(
-                        history(forward.keys().get(0), reversed(newest, count), false, limit));
+                        history(forward.subject(), reversed(newest, count), false, limit));
             }
-            KeyPage page = ordered(newest.page(), forward.keys().get(0));
+            KeyPage page = ordered(newest.page(), forward.subject());
             return readings.submit(
                     call.holder(),
                     () -> rewind(backward, page, count)
                             .thenCompose(first -> readPage(
-                                    forward.from(first),
-                                    all -> history(forward.keys().get(0), all.get(0), false, limit))));
+                                    forward.from(first), all -> history(forward.subject(), all.get(0), false, limit))));
         });
     }
 
@@ -217,8 +238,7 @@ final class KeyReading {
             }
             byte[] key = keys.get(rows);
             KeyPage page = ordered(found.page(), key);
-            out.put(rows++ == 0 ? "{\"key\":" : ",{\"key\":");
-            format.forKeys().write(out, Optional.of(new StoredRecord.Bytes(key, false)));
+            startRow(out, rows++, key);
             out.put(",\"record\":");
             if (found.records().isEmpty()) {
                 out.put("null");
@@ -230,9 +250,56 @@ final class KeyReading {
         out.put(rows == keys.size() ? "],\"end\":true}" : "],\"end\":false}");
     }
 
-    private KeyPage ordered(KeyPage page, byte[] key) {
+    CompletableFuture<Response> list() {
+        Query parameters = call.query();
+        KeyListQuery query;
         try {
-            return page.requireOrder(topic.name(), key);
+            query = new KeyListQuery(
+                    topic.name(),
+                    parameters.text("prefix", "").getBytes(StandardCharsets.UTF_8),
+                    parameters.text("after").filter(text -> !text.isEmpty()).map(KeyListPosition::parse),
+                    parameters.number("limit", DEFAULT_LISTED_KEYS, 1, KeyApis.MAX_LISTED_KEYS),
+                    parameters.flag("latest"),
+                    HttpLimits.MAX_PAGE_BYTES);
+        } catch (IllegalArgumentException e) {
+            throw HttpError.invalid(e.getMessage());
+        }
+        return source.list(query, decoder, this::inTurn, (page, latest) -> {
+            KeyList checked = query.withContent() ? ordered(() -> page.requireOrder(topic.name())) : page;
+            return withinMemory(() -> Response.records(out -> writeKeys(out, checked, latest), call.memory()::growTo));
+        });
+    }
+
+    /** @param latest a record for each key, or none at all */
+    private void writeKeys(ResponseBuffer out, KeyList page, List<IndexedRecord> latest) {
+        out.put("{\"keys\":[");
+        int rows = 0;
+        for (; rows < page.keys().size() && (rows == 0 || latest.isEmpty() || !isFull()); rows++) {
+            startRow(out, rows, page.keys().get(rows).key());
+            if (!latest.isEmpty()) {
+                RecordJson.write(out.put(",\"latest\":"), stored(latest.get(rows)), format);
+            }
+            out.write('}');
+        }
+        out.write(']');
+        page.nextAfter(rows)
+                .ifPresent(next -> out.put(",\"next\":\"").put(next.toText()).put("\""));
+        writeFlag(out, "partial", page.partial());
+        out.write('}');
+    }
+
+    private void startRow(ResponseBuffer out, int row, byte[] key) {
+        out.put(row == 0 ? "{\"key\":" : ",{\"key\":");
+        format.forKeys().write(out, Optional.of(new StoredRecord.Bytes(key, false)));
+    }
+
+    private KeyPage ordered(KeyPage page, byte[] key) {
+        return ordered(() -> page.requireOrder(topic.name(), key));
+    }
+
+    private static <T> T ordered(Supplier<T> check) {
+        try {
+            return check.get();
         } catch (KeyReadException e) {
             throw new HttpError(HttpResponseStatus.CONFLICT, "KEY_ORDER_UNKNOWN", e.getMessage());
         }

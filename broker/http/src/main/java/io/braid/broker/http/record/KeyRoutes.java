@@ -41,17 +41,29 @@ import org.apache.kafka.common.utils.Utils;
 record KeyRoutes(
         Cluster cluster, RecordSchemas schemas, RecordBodies bodies, SharedWriter writer, ConcurrencyLimiter readings) {
     private static final String TOPIC = "/v1/topics/{topic}";
-    private static final Set<String> READ = Set.of(
-            "as", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD, RecordDecoder.PARAMETER, "keySchema", "keyMessage");
 
     List<Route> routes() {
-        Set<String> history = new HashSet<>(READ);
-        history.addAll(List.of("from", "direction", "limit"));
+        Set<String> history = displayAnd("keySchema", "keyMessage", "from", "direction", "limit");
         return List.of(
+                new Route(
+                                "GET",
+                                TOPIC + "/keys",
+                                displayAnd("prefix", "after", "limit", "latest"),
+                                this::list,
+                                query -> true)
+                        .needs(Permission.LIST_KEYS),
+                new Route(
+                                "GET",
+                                TOPIC + "/headers/{name}/{value}",
+                                displayAnd("from", "direction", "limit"),
+                                this::byHeader,
+                                query -> true)
+                        .needs(Permission.READ_TOPIC),
                 new Route("GET", TOPIC + "/keys/{key}", history, this::historyOfPath, query -> true)
                         .needs(Permission.READ_TOPIC),
                 new Route("POST", TOPIC + "/history", history, this::historyOfBody).needs(Permission.READ_TOPIC),
-                new Route("POST", TOPIC + "/latest", READ, this::latest).needs(Permission.READ_TOPIC),
+                new Route("POST", TOPIC + "/latest", displayAnd("keySchema", "keyMessage"), this::latest)
+                        .needs(Permission.READ_TOPIC),
                 new Route("POST", TOPIC + "/keys/{key}", RecordEncoder.PARAMETERS, this::append, query -> true)
                         .needs(Permission.WRITE_TOPIC)
                         .withIdempotency(),
@@ -59,6 +71,22 @@ record KeyRoutes(
                         .needs(Permission.WRITE_TOPIC)
                         .withIdempotency(),
                 new AppendRoute(cluster, schemas, bodies, writer).route());
+    }
+
+    /** Returns the parameters that format records, and some others. */
+    private static Set<String> displayAnd(String... others) {
+        Set<String> all =
+                new HashSet<>(List.of("as", RecordDisplay.KEY_AS, RecordDisplay.PAYLOAD, RecordDecoder.PARAMETER));
+        all.addAll(List.of(others));
+        return all;
+    }
+
+    private CompletableFuture<Response> list(Call call) {
+        return cluster.withTopic(call, topic -> reading(call, topic).list());
+    }
+
+    private CompletableFuture<Response> byHeader(Call call) {
+        return cluster.withTopic(call, topic -> reading(call, topic).byHeader(call.path("name"), call.value()));
     }
 
     private CompletableFuture<Response> historyOfPath(Call call) {

@@ -6,6 +6,8 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyList;
+import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
@@ -82,11 +85,11 @@ final class KeySource implements KeyReader.Transport {
 
     /** Completes on the event loop, and fails with an {@link HttpError}. */
     CompletableFuture<KeyResult> read(KeyQuery query) {
-        return read(query, this);
+        return start(() -> KeyReader.read(query, this, TIMEOUT_MS, false));
     }
 
-    private CompletableFuture<KeyResult> read(KeyQuery query, KeyReader.Transport transport) {
-        CompletableFuture<KeyResult> result = client.onLoop(() -> KeyReader.read(query, transport, TIMEOUT_MS, false));
+    private <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> read) {
+        CompletableFuture<T> result = client.onLoop(read);
         return result.isDone() && !result.isCompletedExceptionally()
                 ? result
                 : result.exceptionally(failure -> {
@@ -109,9 +112,28 @@ final class KeySource implements KeyReader.Transport {
             KeyQuery query, RecordDecoder decoder, Turns turns, Function<List<Found>, T> respond) {
         SmallFirst transport = new SmallFirst(turns);
         KeyQuery page = query.withLimits(query.maxRecords(), HttpLimits.MAX_PAGE_BYTES);
-        return read(page, transport)
+        return start(() -> KeyReader.read(page, transport, TIMEOUT_MS, false))
                 .thenCompose(result -> prepare(page, result, decoder, MAX_BYTES_ON_LOOP, transport.turn != null))
                 .thenApply(respond)
+                .whenComplete((response, failure) -> transport.endTurn());
+    }
+
+    /** Like {@link #loadPage}, for a listing. The response also receives the latest record of each key, if the query has content. */
+    <T> CompletableFuture<T> list(
+            KeyListQuery query,
+            RecordDecoder decoder,
+            Turns turns,
+            BiFunction<KeyList, List<IndexedRecord>, T> respond) {
+        SmallFirst transport = new SmallFirst(turns);
+        return start(() -> KeyReader.list(query, transport, TIMEOUT_MS, false))
+                .thenCompose(page -> {
+                    List<IndexedRecord> latest = new ArrayList<>();
+                    if (query.withContent()) {
+                        page.keys().forEach(listed -> latest.add(new IndexedRecord(listed.key(), listed.latest())));
+                    }
+                    return prepare(latest, decoder, MAX_BYTES_ON_LOOP, transport.turn != null)
+                            .thenApply(ready -> respond.apply(page, latest));
+                })
                 .whenComplete((response, failure) -> transport.endTurn());
     }
 
@@ -158,6 +180,8 @@ final class KeySource implements KeyReader.Transport {
             // A broker that leads nothing of the topic responds without a limit having applied.
             if (response.error() == Errors.NONE && response.leaders().contains(response.broker())) {
                 outgrown |= response.results().size() < request.keys().size();
+                outgrown |=
+                        response.listed().flatMap(ReadKeysResponse.Listed::next).isPresent();
                 for (ReadKeysResponse.Result result : response.results()) {
                     outgrown |= result.more() && result.records().size() < request.maxRecords();
                 }
@@ -187,30 +211,37 @@ final class KeySource implements KeyReader.Transport {
         }
     }
 
-    /** @param hasTurn whether a turn bounds the memory of the records */
     private CompletableFuture<List<Found>> prepare(
             KeyQuery query, KeyResult result, RecordDecoder decoder, int maxBytesOnLoop, boolean hasTurn) {
         List<Found> pages = new ArrayList<>(result.pages().size());
         List<IndexedRecord> all = new ArrayList<>();
-        long bytes = 0;
         for (KeyPage page : result.pages()) {
             byte[] key = query.keys().get(pages.size());
             List<IndexedRecord> records = new ArrayList<>(page.records().size());
             for (KeyRecord record : page.records()) {
-                records.add(new IndexedRecord(key, record));
-                bytes += record.chargedBytes();
+                records.add(new IndexedRecord(query.header().isEmpty() ? key : record.key(), record));
             }
             pages.add(new Found(page, records));
             all.addAll(records);
         }
+        return prepare(all, decoder, maxBytesOnLoop, hasTurn).thenApply(prepared -> pages);
+    }
+
+    /** @param hasTurn whether a turn bounds the memory of the records */
+    private CompletableFuture<?> prepare(
+            List<IndexedRecord> all, RecordDecoder decoder, int maxBytesOnLoop, boolean hasTurn) {
+        long bytes = 0;
+        for (IndexedRecord record : all) {
+            bytes += (long) record.sizeInBytes() + KeyRecord.OVERHEAD_BYTES;
+        }
         if (bytes <= maxBytesOnLoop && !decoder.decodesAny(all)) {
             decoder.restartClock();
-            return CompletableFuture.completedFuture(pages);
+            return CompletableFuture.completedFuture(null);
         }
         if (!hasTurn) {
             memory.add(bytes); // a first record may exceed the limit
         }
-        return client.offLoop(() -> decoder.prepare(all)).thenApply(prepared -> pages);
+        return client.offLoop(() -> decoder.prepare(all));
     }
 
     private static HttpError errorOf(Throwable failure) {

@@ -103,6 +103,8 @@ class HttpAccessTest {
             http.send("PATCH", "/v1/topics/wide", "{'settings': {'key.index': 'true'}}", "authorization", admin);
             for (Reply denied : List.of(
                     http.get("/v1/topics/wide/keys/a", "authorization", alice),
+                    http.get("/v1/topics/wide/keys", "authorization", alice),
+                    http.get("/v1/topics/wide/headers/type/a", "authorization", alice),
                     http.get("/v1/topics/wide/records?key=a", "authorization", alice),
                     http.post("/v1/topics/wide/latest", "{'keys': ['a']}", "authorization", alice),
                     http.post("/v1/topics/wide/keys/a", "{'value': 1}", "authorization", alice))) {

@@ -78,7 +78,8 @@ class IdentityProviderTest {
                 "braid");
         http = new TestHttpClient(node.streamAddress());
         try (Admin admin = node.admin()) {
-            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1).configs(Map.of("key.index", "true"))))
+            admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1)
+                            .configs(Map.of("key.index", "true", "key.index.headers", "type"))))
                     .all()
                     .get();
         }
@@ -175,6 +176,29 @@ class IdentityProviderTest {
         String body = "{'positions':[{'topic':'" + topic + "','partition':0,'offset':0}],'waitMs':0}";
         return http.post("/v1/groups/" + group + "/wait", body, "authorization", "Bearer " + token)
                 .error();
+    }
+
+    @Test
+    void limitedTokenListsOnlyItsPrefixAndReadsNoHeader() throws Exception {
+        String all = token(rsa, "{}");
+        String ann = token(rsa, ANN);
+        String oneKey = token(rsa, "{'braid':{'topics':['orders'],'operations':['read'],'keys':['ann']}}");
+        String afterAnn = get("/keys?limit=1", all).json().get("next").asText();
+
+        assertThat(get("/keys?after=" + afterAnn, all).json().findValuesAsText("key"))
+                .endsWith("anna:1")
+                .doesNotContain("ann:1");
+        assertThat(get("/headers/type/a", all).status()).isEqualTo(200);
+        assertThat(get("/keys?prefix=ann:&latest=true", ann).text())
+                .contains("of ann:1")
+                .doesNotContain("anna", "next");
+        assertThat(get("/keys?prefix=ann:&after=" + afterAnn, ann).text())
+                .contains("keys")
+                .doesNotContain("anna");
+        for (String other : List.of("/keys", "/keys?prefix=ann", "/keys?prefix=anna:", "/headers/type/ann:1")) {
+            assertThat(get(other, ann).error()).as(other).isEqualTo("INSUFFICIENT_SCOPE");
+            assertThat(get(other, oneKey).error()).as(other).isEqualTo("INSUFFICIENT_SCOPE");
+        }
     }
 
     @ParameterizedTest

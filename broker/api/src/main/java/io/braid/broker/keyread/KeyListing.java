@@ -1,0 +1,108 @@
+package io.braid.broker.keyread;
+
+import io.braid.log.keys.KeyLookup;
+import io.braid.protocol.keys.KeyListPosition;
+import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.ReadKeysRequest.Listing;
+import io.braid.protocol.keys.ReadKeysResponse.Listed;
+import io.braid.protocol.keys.ReadKeysResponse.ListedKey;
+import io.braid.protocol.keys.ReadKeysResponse.Result;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the next keys in the indexes of this broker's shards. They are only candidates, so a {@link KeySearch} then reads
+ * the latest record of each. Used by one thread at a time.
+ */
+final class KeyListing {
+    /** The keys of one shard. */
+    private final class Source {
+        private final ShardRead shard;
+        private KeyLookup lookup;
+        private KeyLookup.Keys keys;
+        private byte[] head;
+
+        Source(ShardRead shard) {
+            this.shard = shard;
+        }
+
+        /** Returns the first key that the listing has not passed, or null. */
+        @SuppressWarnings("ReferenceEquality")
+        byte[] peek() throws IOException {
+            if (lookup != shard.lookup()) {
+                work.checkSlice();
+                keys = shard.lookup().keys(listing.prefix(), from);
+                head = keys.next();
+                partial |= shard.mayLackKeys();
+                lookup = shard.lookup();
+                work.spend(ReadWork.LOOKUP_BYTES);
+            }
+            while (head != null && (Arrays.compareUnsigned(head, from) < 0 || shard.isErased(head))) {
+                work.checkSlice();
+                head = keys.next();
+                work.spend(ReadWork.LOOKUP_BYTES);
+            }
+            return head;
+        }
+    }
+
+    private final Listing listing;
+    private final ReadWork work;
+    private final List<Source> sources;
+    private final List<byte[]> candidates = new ArrayList<>();
+    private byte[] from;
+    private boolean ended;
+    private boolean partial;
+
+    KeyListing(Listing listing, List<ShardRead> shards, ReadWork work) {
+        this.listing = listing;
+        this.work = work;
+        this.from = listing.from();
+        this.sources = shards.stream().map(Source::new).toList();
+    }
+
+    /** Returns up to the limit of keys, in order. The shards must be open. */
+    List<byte[]> candidates() throws IOException {
+        for (byte[] next = next(); next != null; next = next()) {
+            if (candidates.size() == listing.limit()) {
+                return candidates;
+            }
+            candidates.add(next);
+            from = KeyListPosition.successor(next);
+        }
+        ended = true;
+        return candidates;
+    }
+
+    private byte[] next() throws IOException {
+        byte[] first = null;
+        for (Source source : sources) {
+            byte[] key = source.peek();
+            first = key != null && (first == null || Arrays.compareUnsigned(key, first) < 0) ? key : first;
+        }
+        return first;
+    }
+
+    /** @param results the latest records of the first candidates. A limit may have ended the last result before its record */
+    Listed result(List<Result> results) {
+        List<ListedKey> keys = new ArrayList<>(results.size());
+        int covered = 0;
+        for (Result result : results) {
+            if (!result.records().isEmpty()) {
+                KeyRecord latest = result.records().get(0);
+                keys.add(new ListedKey(
+                        candidates.get(covered),
+                        listing.withContent() ? latest : latest.withoutContent(),
+                        result.unorderedPartitions()));
+            } else if (result.more()) {
+                break;
+            }
+            covered++;
+        }
+        byte[] next = covered == 0 ? listing.from() : KeyListPosition.successor(candidates.get(covered - 1));
+        return new Listed(keys, ended && covered == candidates.size() ? Optional.empty() : Optional.of(next), partial);
+    }
+}

@@ -1,0 +1,25 @@
+package io.braid.protocol.keys;
+
+import io.braid.protocol.text.KeyText;
+import java.util.Optional;
+
+/**
+ * A request for one page of a topic's keys. The constructor throws an IllegalArgumentException that names the invalid value.
+ *
+ * @param after the {@link KeyList#next} of the previous page
+ * @param withContent whether the latest records have their values and headers
+ * @param maxBytes the limit on the {@link KeyRecord#chargedBytes} of such records, which only the first may exceed
+ */
+@SuppressWarnings("ArrayRecordComponent") // nobody changes or compares it
+public record KeyListQuery(
+        String topic, byte[] prefix, Optional<KeyListPosition> after, int limit, boolean withContent, int maxBytes) {
+    public KeyListQuery {
+        if (limit < 1 || limit > KeyApis.MAX_LISTED_KEYS) {
+            throw new IllegalArgumentException("limit=" + limit + " is not from 1 to " + KeyApis.MAX_LISTED_KEYS);
+        }
+        if (prefix.length > KeyApis.MAX_LISTED_KEY_BYTES) {
+            throw new IllegalArgumentException("prefix=" + KeyText.quote(prefix) + " has " + prefix.length
+                    + " bytes, but a listing has only keys of up to " + KeyApis.MAX_LISTED_KEY_BYTES);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.braid.protocol.keys;
+
+import io.braid.protocol.keys.ReadKeysRequest.Listing;
+import io.braid.protocol.keys.ReadKeysResponse.Listed;
+import io.braid.protocol.keys.ReadKeysResponse.ListedKey;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+
+/** Merges the leaders' keys into a page, over one or more rounds. A pure core, used by one thread. */
+final class KeyListRead extends LeaderRounds<KeyList> {
+    private final KeyListQuery query;
+    private final List<ListedKey> keys = new ArrayList<>();
+    private long bytes;
+    private boolean partial;
+
+    /** The lowest key that the page has not covered, or null after the last. */
+    private byte[] from;
+
+    /** The lowest limit of the next round. It doubles, so that deleted keys need few rounds. */
+    private int minLimit;
+
+    KeyListRead(KeyListQuery query, boolean patient) {
+        super(query.topic(), "", patient);
+        this.query = query;
+        discard();
+    }
+
+    @Override
+    void discard() {
+        keys.clear();
+        bytes = 0;
+        partial = false;
+        from = query.after().map(KeyListPosition::from).orElse(query.prefix());
+        minLimit = 1;
+    }
+
+    @Override
+    ReadKeysRequest request(int broker) {
+        Listing listing =
+                new Listing(query.prefix(), from, Math.max(minLimit, query.limit() - keys.size()), query.withContent());
+        return new ReadKeysRequest(
+                        broker,
+                        query.topic(),
+                        List.of(),
+                        KeyQuery.ALL_PARTITIONS,
+                        true,
+                        KeyQuery.NO_TIME,
+                        Uuid.ZERO_UUID,
+                        Map.of(),
+                        Map.of(),
+                        1,
+                        (int) (query.maxBytes() - bytes))
+                .withListing(Optional.of(listing));
+    }
+
+    @Override
+    List<byte[]> nextKeys() {
+        return List.of();
+    }
+
+    @Override
+    boolean hasPosition() {
+        return query.after().isPresent();
+    }
+
+    @Override
+    Step merge(List<ReadKeysResponse> responses) {
+        if (query.after()
+                .filter(start -> !start.topicId().equals(last.topicId()))
+                .isPresent()) {
+            return new Failed(new KeyReadException(
+                    KeyReadException.FOREIGN_POSITION,
+                    "the position belongs to topic id " + query.after().get().topicId() + ", but topic " + query.topic()
+                            + " has id " + last.topicId() + "; list the keys again without the position"));
+        }
+        NavigableMap<byte[], ListedKey> found = new TreeMap<>(Arrays::compareUnsigned);
+        byte[] end = null;
+        for (ReadKeysResponse response : responses) {
+            if (response.listed().isEmpty()) {
+                return unsupported(response, "listing keys");
+            }
+            Listed listed = response.listed().get();
+            listed.keys().forEach(one -> found.merge(one.key(), one, KeyListRead::newer));
+            partial |= listed.partial();
+            if (listed.next().isPresent()
+                    && (end == null || Arrays.compareUnsigned(listed.next().get(), end) < 0)) {
+                end = listed.next().get();
+            }
+        }
+        // Another leader may have any key from the end on.
+        for (ListedKey one : (end == null ? found : found.headMap(end, false)).values()) {
+            if (one.latest().value() != null && !add(one)) {
+                return new Done();
+            }
+        }
+        from = end;
+        minLimit = Math.min(KeyApis.MAX_LISTED_KEYS, 2 * minLimit);
+        return end == null || keys.size() == query.limit() || bytes >= query.maxBytes()
+                ? new Done()
+                : new Ask(last.leaders());
+    }
+
+    private static ListedKey newer(ListedKey one, ListedKey other) {
+        KeyRecord a = one.latest();
+        KeyRecord b = other.latest();
+        return new ListedKey(
+                one.key(),
+                KeyRecord.precedes(a.timestampMs(), a.partition(), b.timestampMs(), b.partition(), true) ? a : b,
+                one.unorderedPartitions() + other.unorderedPartitions());
+    }
+
+    /** Returns false if the page has no room. */
+    private boolean add(ListedKey one) {
+        long size = query.withContent() ? one.latest().chargedBytes() : 0;
+        if (keys.size() == query.limit() || (!keys.isEmpty() && bytes + size > query.maxBytes())) {
+            return false;
+        }
+        keys.add(one);
+        bytes += size;
+        from = KeyListPosition.successor(one.key());
+        return true;
+    }
+
+    @Override
+    KeyList result() {
+        return new KeyList(
+                last.topicId(),
+                keys,
+                Optional.ofNullable(from).map(key -> new KeyListPosition(last.topicId(), key)),
+                partial);
+    }
+}
