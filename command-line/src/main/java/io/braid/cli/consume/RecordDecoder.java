@@ -44,10 +44,11 @@ final class RecordDecoder {
     }
 
     private Optional<Decoded> decode(Encoded data) {
-        if (unknown.size() < MAX_UNKNOWN_IDS) {
-            registry.load(data.schema()).join();
-        }
         Decoded decoded = registry.decode(data);
+        if (decoded.format().isEmpty() && unknown.size() < MAX_UNKNOWN_IDS) {
+            registry.load(data.schema()).join();
+            decoded = registry.decode(data);
+        }
         if (explicit || decoded.format().isPresent()) {
             return Optional.of(decoded);
         }

@@ -11,12 +11,14 @@ import io.braid.broker.schema.SchemaException;
 import io.braid.broker.schema.SchemaSelector;
 import io.braid.cli.connection.BrokerRegistry;
 import io.braid.cli.connection.ClientOptions;
+import io.braid.client.RecordHeader;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.protocol.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +35,7 @@ final class EncodingFormat implements LineFormat, AutoCloseable {
     private final ClientOptions options;
     private final BrokerRegistry builtIn;
     private final RegistryClient registry;
-    private final Map<String, SchemaEncoder> bySubject = new HashMap<>();
+    private final Map<RecordPart, Map<String, SchemaEncoder>> byTopic = new EnumMap<>(RecordPart.class);
     private final Map<Integer, ParsedSchema> byId = new HashMap<>();
     private Optional<String> needsDefaults; // the topic, until the first record
     private long blankLines;
@@ -106,14 +108,16 @@ final class EncodingFormat implements LineFormat, AutoCloseable {
 
     private byte[] encode(ProducerRecord<byte[], byte[]> record, RecordPart part, byte[] json) {
         Choice choice = choices.get(part);
-        if (json == null
-                || choice == null
-                || choice.schema().isEmpty()
-                || record.headers().stream().anyMatch(header -> header.key().equals(Encoded.headerOf(part)))) {
+        if (json == null || choice == null || choice.schema().isEmpty()) {
             return json;
         }
-        SchemaEncoder encoder =
-                bySubject.computeIfAbsent(part.defaultSubject(record.topic()), subject -> load(choice, subject));
+        for (RecordHeader header : record.headers()) {
+            if (header.key().equals(Encoded.headerOf(part))) {
+                return json;
+            }
+        }
+        SchemaEncoder encoder = byTopic.computeIfAbsent(part, none -> new HashMap<>())
+                .computeIfAbsent(record.topic(), topic -> load(choice, part.defaultSubject(topic)));
         try {
             return encoder.encode(json);
         } catch (SchemaException e) {

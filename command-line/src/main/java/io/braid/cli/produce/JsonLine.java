@@ -155,7 +155,7 @@ final class JsonLine {
 
     private static String headerName(String name) {
         require(
-                StandardCharsets.UTF_8.newEncoder().canEncode(name),
+                Utf8.findUnpairedSurrogate(name, 0) < 0,
                 "has a header name with an unpaired surrogate; remove it, or complete the pair");
         return name;
     }
@@ -209,7 +209,10 @@ final class JsonLine {
                 throw new IllegalArgumentException("has a " + field + " that is not base64", e);
             }
         }
-        if (!charset.newEncoder().canEncode(text)) {
+        boolean encodable = charset.equals(StandardCharsets.UTF_8)
+                ? Utf8.findUnpairedSurrogate(text, 0) < 0
+                : charset.newEncoder().canEncode(text);
+        if (!encodable) {
             throw new IllegalArgumentException(
                     "has a " + field + " with an unpaired surrogate; use " + field + BASE64 + " for binary data");
         }

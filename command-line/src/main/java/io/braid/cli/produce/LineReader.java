@@ -3,6 +3,7 @@ package io.braid.cli.produce;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -39,6 +40,11 @@ final class LineReader {
             int end = position;
             while (end < limit && chunk[end] != '\n') {
                 end++;
+            }
+            if (line == null && end < limit && end - position <= maxLineBytes) {
+                int start = position;
+                position = end + 1;
+                return Optional.of(Arrays.copyOfRange(chunk, start, end));
             }
             line = line == null ? new ByteArrayOutputStream(Math.max(end - position, 32)) : line;
             line.write(chunk, position, end - position);

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.braid.protocol.text.Utf8;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -72,19 +72,18 @@ public final class Json {
     }
 
     /** Escapes unpaired surrogates, which Jackson passes through although UTF-8 cannot encode them. */
-    private static String escapeUnpairedSurrogates(String json) {
-        if (json.codePoints().noneMatch(Json::isSurrogate)) {
+    public static String escapeUnpairedSurrogates(String json) {
+        int at = Utf8.findUnpairedSurrogate(json, 0);
+        if (at < 0) {
             return json;
         }
         StringBuilder escaped = new StringBuilder();
-        json.codePoints()
-                .forEach(c -> escaped.append(
-                        isSurrogate(c) ? String.format(Locale.ROOT, "\\u%04x", c) : Character.toString(c)));
-        return escaped.toString();
-    }
-
-    private static boolean isSurrogate(int codePoint) {
-        return codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE;
+        int from = 0;
+        for (; at >= 0; at = Utf8.findUnpairedSurrogate(json, from)) {
+            escaped.append(json, from, at).append("\\u").append(Integer.toHexString(json.charAt(at)));
+            from = at + 1;
+        }
+        return escaped.append(json, from, json.length()).toString();
     }
 
     /** JSON's standard escapes, except that backspace, form feed and DEL are written in hexadecimal. */

@@ -1,6 +1,5 @@
 package io.braid.broker.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -112,7 +111,7 @@ final class AvroCodec implements Codec {
     }
 
     @Override
-    public void write(Encoded data, JsonGenerator out) throws IOException {
-        AvroDecoder.decode(root, data, out);
+    public String decode(Encoded data) throws IOException {
+        return AvroDecoder.decode(root, data);
     }
 }

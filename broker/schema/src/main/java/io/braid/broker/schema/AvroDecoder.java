@@ -37,24 +37,25 @@ final class AvroDecoder {
 
     private AvroDecoder() {}
 
-    static void decode(Schema root, Encoded data, JsonGenerator out) throws IOException {
+    static String decode(Schema root, Encoded data) throws IOException {
         byte[] payload = data.payloadBytes();
-        if (root.getType() == Schema.Type.BYTES) { // serializers write such a payload without its length
-            writeBytes(root, payload, out);
-            return;
-        }
         BinaryDecoder in = DecoderFactory.get().binaryDecoder(payload, null);
         BoundedText text = new BoundedText(data);
         try (JsonGenerator json = JsonCodec.FACTORY.createGenerator(text)) {
-            new Walk(in, json, text, payload.length, WorkBudget.forBytes(ASSUMED_EXPANSION * payload.length))
-                    .value(root);
+            Walk walk =
+                    new Walk(in, json, text, payload.length, WorkBudget.forBytes(ASSUMED_EXPANSION * payload.length));
+            if (root.getType() == Schema.Type.BYTES) { // serializers write such a payload without its length
+                writeBytes(root, walk.bytes(payload.length), json);
+            } else {
+                walk.value(root);
+            }
         } catch (EOFException e) {
             throw new SchemaException("the payload ends too early for the schema", e);
         }
         if (!in.isEnd()) {
             throw new SchemaException("the payload is longer than the schema describes");
         }
-        out.writeRawValue(text.toString());
+        return text.toString();
     }
 
     /** The traversal of one payload. */

@@ -12,6 +12,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -93,7 +94,8 @@ final class AvroEncoder {
                 case INT -> out.writeInt(Math.toIntExact(integer(schema, json)));
                 case LONG -> out.writeLong(integer(schema, json));
                 case FLOAT -> out.writeFloat(Float.parseFloat(json.asText()));
-                case DOUBLE -> out.writeDouble(Double.parseDouble(json.asText()));
+                case DOUBLE ->
+                    out.writeDouble(json.isNumber() ? json.doubleValue() : Double.parseDouble(json.asText()));
                 case BOOLEAN -> out.writeBoolean(json.booleanValue());
                 case NULL -> {}
             }
@@ -114,9 +116,8 @@ final class AvroEncoder {
             case STRING -> json.isTextual();
             case BYTES, FIXED -> logical.equals("decimal") ? json.isNumber() : json.isTextual();
             case INT, LONG -> json.isNumber() || (json.isTextual() && !logical.isEmpty());
-            case FLOAT -> NON_FINITE.contains(json.asText()) || (json.isNumber() && Float.isFinite(json.floatValue()));
-            case DOUBLE ->
-                NON_FINITE.contains(json.asText()) || (json.isNumber() && Double.isFinite(json.doubleValue()));
+            case FLOAT -> json.isNumber() ? Float.isFinite(json.floatValue()) : NON_FINITE.contains(json.asText());
+            case DOUBLE -> json.isNumber() ? Double.isFinite(json.doubleValue()) : NON_FINITE.contains(json.asText());
             case BOOLEAN -> json.isBoolean();
             case NULL -> json.isNull();
         };
@@ -180,10 +181,18 @@ final class AvroEncoder {
     private void union(Schema union, JsonNode json, int depth) throws IOException {
         budget.spend(union.getTypes().size());
         Optional<Integer> marked = inDefault ? Optional.empty() : AvroUnions.marked(union, json);
-        List<Schema> branches = union.getTypes().stream()
-                .filter(branch -> marked.isEmpty() && fits(branch, json))
-                .sorted(AvroUnions.order(union, json))
-                .toList();
+        List<Schema> branches = new ArrayList<>();
+        for (Schema branch : union.getTypes()) {
+            if (marked.isEmpty() && fits(branch, json)) {
+                branches.add(branch);
+            }
+        }
+        if (branches.size() == 1 && !json.isObject()) { // the usual case, in which no other attempt can follow
+            out.writeIndex(union.getIndexNamed(branches.get(0).getFullName()));
+            value(branches.get(0), json, depth);
+            return;
+        }
+        branches.sort(AvroUnions.order(union, json));
         SchemaException failure = null;
         for (Schema branch : branches) {
             try {
@@ -235,7 +244,9 @@ final class AvroEncoder {
     /** Converts a number, date or time without rounding. */
     private static long integer(Schema schema, JsonNode json) {
         String type = AvroDecoder.logicalName(schema);
-        if (json.isNumber()) {
+        if (json.isInt() || json.isLong()) {
+            return json.longValue();
+        } else if (json.isNumber()) {
             return json.decimalValue().longValueExact();
         } else if (type.equals("date")) {
             return LocalDate.parse(json.textValue()).toEpochDay();

@@ -1,6 +1,5 @@
 package io.braid.broker.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -41,6 +40,6 @@ interface Codec {
 
     byte[] encode(String json, Optional<String> messageType) throws IOException;
 
-    /** Writes a payload as one JSON value. */
-    void write(Encoded data, JsonGenerator out) throws IOException;
+    /** Converts a payload to one JSON value, within the limit of {@link BoundedText}. */
+    String decode(Encoded data) throws IOException;
 }

@@ -6,8 +6,10 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.braid.protocol.json.Json;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -83,23 +85,21 @@ final class JsonCodec implements Codec {
     @Override
     public byte[] encode(String json, Optional<String> messageType) throws IOException {
         compiled().validate(JsonTrees.payload(json), WorkBudget.forBytes(json.length()));
-        StringWriter compact = new StringWriter();
-        try (JsonGenerator out = FACTORY.createGenerator(compact)) {
-            copy(json, out);
-        }
-        byte[] payload = Surrogates.escape(compact.toString()).getBytes(StandardCharsets.UTF_8);
+        byte[] payload =
+                Json.escapeUnpairedSurrogates(compact(json, new StringWriter())).getBytes(StandardCharsets.UTF_8);
         SchemaLimits.checkEncodedSize(payload.length);
         return payload;
     }
 
     @Override
-    public void write(Encoded data, JsonGenerator out) throws IOException {
-        copy(StrictUtf8.decode(data.payloadBytes(), "the payload"), out);
+    public String decode(Encoded data) throws IOException {
+        return compact(StrictUtf8.decode(data.payloadBytes(), "the payload"), new BoundedText(data));
     }
 
-    /** Copies one JSON value, and keeps every digit of its numbers. */
-    static void copy(String json, JsonGenerator out) throws IOException {
-        try (JsonParser in = FACTORY.createParser(json)) {
+    /** Copies one JSON value to a writer that collects it, and returns the copy. Keeps every digit of the numbers. */
+    static String compact(String json, Writer text) throws IOException {
+        try (JsonParser in = FACTORY.createParser(json);
+                JsonGenerator out = FACTORY.createGenerator(text)) {
             do {
                 JsonToken token = in.nextToken();
                 if (token == null) {
@@ -118,5 +118,6 @@ final class JsonCodec implements Codec {
         } catch (JsonProcessingException e) {
             throw new SchemaException("the payload is not valid JSON", e);
         }
+        return text.toString();
     }
 }

@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.node.ValueNode;
+import io.braid.protocol.text.Utf8;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.Comparator;
@@ -33,6 +34,8 @@ final class JsonTrees {
     /** Rejects duplicate keys, because a consumer could read the value that was not validated. */
     private static final ObjectReader PAYLOADS =
             reader(SchemaLimits.MAX_DEPTH).with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
+
+    private static final ObjectReader WITH_DUPLICATE_KEYS = reader(SchemaLimits.MAX_DEPTH);
 
     private JsonTrees() {}
 
@@ -76,15 +79,16 @@ final class JsonTrees {
 
     /** Reads a payload for a binary format. Each -0.0 becomes a double, because a BigDecimal would lose the sign. */
     static JsonNode withSignedZeros(String text, boolean allowDuplicateKeys) throws IOException {
-        ObjectReader reader =
-                allowDuplicateKeys ? PAYLOADS.without(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY) : PAYLOADS;
+        ObjectReader reader = allowDuplicateKeys ? WITH_DUPLICATE_KEYS : PAYLOADS;
         JsonNode tree = read(reader, "the payload", new JsonParserDelegate(reader.createParser(text)) {
             @Override
             public boolean isNaN() throws IOException { // Jackson's test for numbers that a BigDecimal cannot hold
                 return getText().startsWith("-0") && new BigDecimal(getText()).signum() == 0;
             }
         });
-        Surrogates.reject(tree);
+        if (text.contains("\\u") || Utf8.findUnpairedSurrogate(text, 0) >= 0) {
+            Surrogates.reject(tree);
+        }
         return tree;
     }
 

@@ -1,6 +1,6 @@
 package io.braid.broker.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.braid.protocol.json.Json;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -118,12 +118,6 @@ public final class ParsedSchema {
     /** Converts a key or value to one line of JSON. */
     public String decode(Encoded data) throws SchemaException {
         SchemaLimits.checkEncodedSize(data.payload().remaining());
-        return format.guard(() -> {
-            BoundedText json = new BoundedText(data);
-            try (JsonGenerator out = JsonCodec.FACTORY.createGenerator(json)) {
-                codec.write(data, out);
-            }
-            return Surrogates.escape(json.toString());
-        });
+        return Json.escapeUnpairedSurrogates(format.guard(() -> codec.decode(data)));
     }
 }

@@ -1,6 +1,5 @@
 package io.braid.broker.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
@@ -12,7 +11,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -32,6 +30,8 @@ final class ProtobufCodec implements Codec {
     private static final String INCOMPLETE = "@incomplete";
     /** The lowest tag of a field. As a count of message indexes, it would mean four levels of nesting. */
     private static final int MIN_TAG = 8;
+    /** Payloads and JSON up to this size need no estimate of their memory for a direct conversion. */
+    private static final int MAX_UNCHECKED_BYTES = 64 << 10;
 
     private final String source;
     private final Map<String, String> references;
@@ -135,7 +135,6 @@ final class ProtobufCodec implements Codec {
 
     @Override
     public byte[] encode(String json, Optional<String> messageType) throws IOException {
-        size().checkJson(json, maxOneofs);
         JsonNode tree = JsonTrees.withSignedZeros(json, true);
         Descriptor type = messageType.isPresent() ? named(messageType.get()) : choose(root.getMessageTypes(), 0);
         if (tree instanceof ObjectNode object && !ProtobufJson.isWellKnown(type)) {
@@ -147,27 +146,37 @@ final class ProtobufCodec implements Codec {
             if (object.has(ProtobufJson.TYPE)
                     && mapping().field(type, ProtobufJson.TYPE).isEmpty()) {
                 type = named(object.remove(ProtobufJson.TYPE).asText());
-            } else if (messageType.isEmpty()) {
+            } else if (messageType.isEmpty() && eventTypes.size() > 1) {
                 type = typeWith(object.propertyStream().map(Map.Entry::getKey).toList())
                         .orElse(type);
             }
         }
-        Message message = mapping().parse(tree, type);
+        if (json.length() > MAX_UNCHECKED_BYTES) {
+            size().checkJson(tree, maxOneofs);
+        }
+        byte[] message = DirectProtobufEncoder.encode(mapping(), tree, type).orElse(null);
+        if (message == null) {
+            size().checkJson(tree, maxOneofs);
+            message = mapping().parse(tree, type).toByteArray();
+        }
         List<Integer> indexes = new ArrayList<>();
         for (Descriptor level = type; level != null; level = level.getContainingType()) {
             indexes.add(0, level.getIndex());
         }
-        if (!indexes.equals(List.of(0))) {
+        if (indexes.size() > 1 || type.getIndex() > 0) {
             indexes.add(0, indexes.size());
         }
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        int size = message.length;
+        for (int index : indexes) {
+            size += CodedOutputStream.computeSInt32SizeNoTag(index);
+        }
+        byte[] payload = new byte[size];
+        CodedOutputStream out = CodedOutputStream.newInstance(payload);
         for (int index : indexes) {
             out.writeSInt32NoTag(index);
         }
-        message.writeTo(out);
-        out.flush();
-        return bytes.toByteArray();
+        out.writeRawBytes(message);
+        return payload;
     }
 
     /** Returns the first event type that has a field for each key. */
@@ -193,7 +202,7 @@ final class ProtobufCodec implements Codec {
     }
 
     @Override
-    public void write(Encoded data, JsonGenerator out) throws IOException {
+    public String decode(Encoded data) throws IOException {
         CodedInputStream in = stream(data.payload());
         boolean indexed = data.headerRest().isPresent() || !lacksIndexes(data.payload());
         Descriptor type = indexed
@@ -201,34 +210,44 @@ final class ProtobufCodec implements Codec {
                         data.headerRest().isPresent() ? stream(data.headerRest().get()) : in)
                 : choose(root.getMessageTypes(), 0);
         ByteBuffer bytes = data.payload().slice().position(in.getTotalBytesRead());
-        size().check(in, type);
+        if (bytes.remaining() > MAX_UNCHECKED_BYTES) {
+            size().check(stream(bytes), type);
+        }
+        List<String> keys = new ArrayList<>();
+        Optional<String> direct = DirectProtobufDecoder.decode(mapping(), in, type, new BoundedText(data), keys);
+        return direct.isPresent() ? withType(direct.get(), type, keys) : print(data, bytes, type, indexed);
+    }
+
+    private String print(Encoded data, ByteBuffer bytes, Descriptor type, boolean indexed) throws IOException {
+        size().check(stream(bytes), type);
         Message message = ProtobufJson.read(type, ByteString.copyFrom(bytes));
         if (!indexed && !message.getUnknownFields().asMap().isEmpty()) {
             throw new SchemaException(
                     "the record has no message index, and does not match the first message " + type.getFullName());
         }
-        String json = mapping().print(message, new BoundedText(data));
-        if (resemblesAnotherType(message)) {
-            json = "{\"" + ProtobufJson.TYPE + "\":\"" + type.getFullName() + (json.equals("{}") ? "\"" : "\",")
-                    + json.substring(1);
-        }
+        List<String> keys = type.getFields().stream()
+                .filter(field -> !field.hasPresence() || message.hasField(field))
+                .map(FieldDescriptor::getName)
+                .toList();
+        String json = withType(mapping().print(message, new BoundedText(data)), type, keys);
         if (mapping().hasUnknownFields(message)) {
             if (ProtobufJson.isWellKnown(type)) { // its JSON may have no room for the marker
                 throw new SchemaException("the record has fields that " + type.getFullName() + " does not declare");
             }
             json = json.substring(0, json.length() - 1) + (json.equals("{}") ? "\"" : ",\"") + INCOMPLETE + "\":true}";
         }
-        JsonCodec.copy(json, out); // removes the printer's HTML escapes
+        return JsonCodec.compact(json, new BoundedText(data)); // removes the printer's HTML escapes
     }
 
-    private boolean resemblesAnotherType(Message message) throws IOException {
-        Descriptor type = message.getDescriptorForType();
-        List<String> printed = type.getFields().stream()
-                .filter(field -> !field.hasPresence() || message.hasField(field))
-                .map(FieldDescriptor::getName)
-                .toList();
-        return !ProtobufJson.isWellKnown(type)
-                && !typeWith(printed).orElse(type).equals(type);
+    /** Adds the name of the type to JSON whose keys would select another type. */
+    private String withType(String json, Descriptor type, List<String> keys) throws IOException {
+        if (type.equals(eventTypes.get(0))
+                || ProtobufJson.isWellKnown(type)
+                || typeWith(keys).orElse(type).equals(type)) {
+            return json;
+        }
+        return "{\"" + ProtobufJson.TYPE + "\":\"" + type.getFullName() + (json.equals("{}") ? "\"" : "\",")
+                + json.substring(1);
     }
 
     /** Detects a payload that starts with a field, as the serializer for KafkaJS writes it. */

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Converts between messages and Protobuf's standard JSON, and preserves two values that the library does not: a negative
@@ -27,6 +26,8 @@ import java.util.stream.Collectors;
  */
 final class ProtobufJson {
     static final String TYPE = "@type";
+    /** Leaves deeper messages to the library, so that only its path applies the limit for nesting. */
+    static final int MAX_DIRECT_DEPTH = SchemaLimits.MAX_DEPTH / 4;
 
     private static final String ANY = "google.protobuf.Any";
     private static final String PLACEHOLDER_URL = "/braid.internal.UnknownAny";
@@ -37,7 +38,7 @@ final class ProtobufJson {
     private static final JsonNode NEGATIVE_ZERO = new DecimalNode(new BigDecimal("-1e-400"));
 
     private final TypeRegistry types;
-    private final Map<Descriptor, Map<String, FieldDescriptor>> byJsonName = new ConcurrentHashMap<>();
+    private final Map<Descriptor, ProtobufLayout> layouts = new ConcurrentHashMap<>();
 
     ProtobufJson(List<Descriptor> known) throws IOException {
         ProtoFile placeholder = new ProtoFile(PLACEHOLDER_URL, PLACEHOLDER, Map.of(), new ProtoLimits());
@@ -198,14 +199,11 @@ final class ProtobufJson {
 
     /** Finds the field that a JSON key names. */
     Optional<FieldDescriptor> field(Descriptor type, String key) {
-        return Optional.ofNullable(type.findFieldByName(key))
-                .or(() -> Optional.ofNullable(byJsonName
-                        .computeIfAbsent(type, ProtobufJson::jsonNames)
-                        .get(key)));
+        return Optional.ofNullable(layout(type).byKey().get(key)).map(ProtobufLayout.Field::descriptor);
     }
 
-    private static Map<String, FieldDescriptor> jsonNames(Descriptor type) {
-        return type.getFields().stream()
-                .collect(Collectors.toMap(FieldDescriptor::getJsonName, field -> field, (first, last) -> last));
+    ProtobufLayout layout(Descriptor type) {
+        ProtobufLayout known = layouts.get(type);
+        return known == null ? layouts.computeIfAbsent(type, ProtobufLayout::of) : known;
     }
 }

@@ -1,8 +1,6 @@
 package io.braid.broker.schema;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
@@ -13,7 +11,6 @@ import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import java.io.Writer;
 
 /**
  * Estimates the heap that a message needs before it is parsed, because two bytes can become an object of several
@@ -39,14 +36,12 @@ final class ProtobufSize {
         message(in, type, 1);
     }
 
-    /** Throws if the JSON of a message is too large or too deep. Also checks its syntax, as Protobuf's parser is lenient. */
-    void checkJson(String json, int maxOneofs) throws IOException {
-        try (JsonGenerator nowhere = JsonCodec.FACTORY.createGenerator(Writer.nullWriter());
-                JsonParser in = JsonCodec.FACTORY.createParser(json)) {
-            JsonCodec.copy(json, nowhere);
-            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
-                add(token.isStructStart() ? MESSAGE_BYTES + 4L * maxOneofs : 2 * FIELD_BYTES);
-            }
+    /** Throws if the message that some JSON describes is too large. */
+    void checkJson(JsonNode json, int maxOneofs) throws SchemaException {
+        long keys = json.isObject() ? json.size() : 0;
+        add(2L * FIELD_BYTES * (1 + keys) + (json.isContainerNode() ? MESSAGE_BYTES + 4L * maxOneofs : 0));
+        for (JsonNode child : json) {
+            checkJson(child, maxOneofs);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.braid.broker.schema;
 
 import io.braid.protocol.json.Json;
-import io.braid.protocol.text.Utf8;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,8 +17,7 @@ public record SchemaEncoder(int id, ParsedSchema schema, Optional<String> messag
         if (json == null || Encoded.of(ByteBuffer.wrap(json), null).isPresent()) {
             return json;
         }
-        byte[] payload = payload(Utf8.decode(ByteBuffer.wrap(json))
-                .orElseThrow(() -> new SchemaException("the JSON is not valid UTF-8")));
+        byte[] payload = payload(StrictUtf8.decode(json, "the JSON"));
         return ByteBuffer.allocate(1 + Integer.BYTES + payload.length)
                 .put((byte) 0)
                 .putInt(id)
