@@ -13,6 +13,9 @@ public final class Chunks {
     /** The number of partitions per request. */
     public static final int PARTITIONS = 10_000;
 
+    /** The number of topics, groups or transactional ids per request. The response to a creation lists all configs of each topic. */
+    public static final int NAMES = 2_000;
+
     public static final Comparator<TopicPartition> PARTITION_ORDER =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 

@@ -1,5 +1,6 @@
 package io.braid.cli.groups;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.console.Confirmation;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import picocli.CommandLine.Command;
@@ -46,9 +48,11 @@ final class GroupsDeleteCommand extends ClientCommand {
                 console,
                 "deletes the offsets of " + String.join(", ", groups)
                         + ", so consumers will replay or skip records according to auto.offset.reset");
-        var deleted =
-                connect(GroupsClient.LONG_TIMEOUTS).deleteConsumerGroups(groups).deletedGroups();
-        groups.forEach(group -> report(group, () -> KafkaFutures.await(deleted.get(group))));
+        Admin admin = connect(GroupsClient.LONG_TIMEOUTS);
+        for (List<String> some : Chunks.of(List.copyOf(groups), Chunks.NAMES)) {
+            var deleted = admin.deleteConsumerGroups(some).deletedGroups();
+            some.forEach(group -> report(group, () -> KafkaFutures.await(deleted.get(group))));
+        }
     }
 
     private void report(String group, Runnable deletion) {

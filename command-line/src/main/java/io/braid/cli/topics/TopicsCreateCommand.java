@@ -1,6 +1,7 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.config.TopicKeys;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -77,16 +79,20 @@ final class TopicsCreateCommand extends ClientCommand {
                 .map(name -> new NewTopic(name, partitions, replicationFactor).configs(configs))
                 .toList();
         Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
-        CreateTopicsResult result = admin.createTopics(topics, new CreateTopicsOptions().validateOnly(validateOnly));
-        for (NewTopic topic : topics) {
-            report(result, topic.name());
+        for (List<NewTopic> some : Chunks.of(topics, Chunks.NAMES)) {
+            CreateTopicsResult result = admin.createTopics(some, new CreateTopicsOptions().validateOnly(validateOnly));
+            Map<String, KafkaFuture<Void>> outcomes = result.values(); // builds a new map on each call
+            for (NewTopic topic : some) {
+                report(result, topic.name(), outcomes.get(topic.name()));
+            }
         }
     }
 
-    private void report(CreateTopicsResult result, String topic) throws InterruptedException {
+    private void report(CreateTopicsResult result, String topic, KafkaFuture<Void> outcome)
+            throws InterruptedException {
         Fields line = Fields.of("topic", topic);
         try {
-            result.values().get(topic).get();
+            outcome.get();
             line.put("outcome", validateOnly ? "valid" : "created");
             ClientLimits.warning(topic, partitions.orElse(0)).ifPresent(console::error);
             if (!validateOnly) {

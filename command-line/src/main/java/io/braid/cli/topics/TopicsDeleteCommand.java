@@ -2,6 +2,7 @@ package io.braid.cli.topics;
 
 import io.braid.cli.catalog.TopicCatalog;
 import io.braid.cli.catalog.TopicEffects;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.connection.KafkaFutures;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
@@ -66,7 +68,12 @@ final class TopicsDeleteCommand extends ClientCommand {
             return;
         }
         confirmation.requireIfDestructive(console, () -> new TopicEffects(options).ofDeletion(topics));
-        var deleted = connect(ClientOptions.SHORT_TIMEOUTS).deleteTopics(topics).topicNameValues();
+        Admin admin = connect(ClientOptions.SHORT_TIMEOUTS);
+        Chunks.of(List.copyOf(topics), Chunks.NAMES).forEach(some -> delete(admin, some));
+    }
+
+    private void delete(Admin admin, List<String> topics) {
+        var deleted = admin.deleteTopics(topics).topicNameValues();
         for (String topic : topics) {
             try {
                 KafkaFutures.await(deleted.get(topic));

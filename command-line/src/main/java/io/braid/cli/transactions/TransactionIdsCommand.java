@@ -1,5 +1,6 @@
 package io.braid.cli.transactions;
 
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.Failure;
 import java.util.List;
@@ -21,8 +22,14 @@ abstract class TransactionIdsCommand extends ClientCommand {
     @Override
     protected final void run() throws InterruptedException {
         Admin admin = connect();
-        DescribeTransactionsResult described = admin.describeTransactions(ids);
-        for (String id : ids) {
+        for (List<String> some : Chunks.of(ids, Chunks.NAMES)) {
+            run(admin, some);
+        }
+    }
+
+    private void run(Admin admin, List<String> some) throws InterruptedException {
+        DescribeTransactionsResult described = admin.describeTransactions(some);
+        for (String id : some) {
             try {
                 run(admin, id, described.description(id).get());
             } catch (ExecutionException e) {
