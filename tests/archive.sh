@@ -10,13 +10,12 @@ fail() { echo "FAIL archive: $*" >&2; cat "$work"/cds/*.log "$work/out" >&2 2> /
 
 export BRAID_CDS_DIR=$work/cds
 version=$(BRAID_CDS=now "$braid" version)
-archive=$(find "$work/cds" -name 'braid-*' -type f -size +1M)
-[ -n "$archive" ] || fail "no archive was created"
+[ -n "$(find "$work/cds" -name 'braid-*.jsa' -size +1M)" ] || fail "no archive was created"
+[ -z "$(find "$work/cds" -name 'braid-*' -size 0)" ] || fail "the AOT cache was not created"
 # By default, the JVM silently ignores an unusable archive. Make it fail instead.
-case $archive in
-  *.aot) strict=-XX:AOTMode=on ;;
-  *) strict=-Xshare:on ;;
-esac
+strict=-Xshare:on
+BRAID_JVM_OPTS=$strict "$braid" help > "$work/out" 2>&1 || fail "a command did not start with the archive"
+if compgen -G "$work/cds/*.aot" > /dev/null; then strict=-XX:AOTMode=on; fi
 : > "$work/out"
 BRAID_JVM_OPTS=$strict "$braid" start --data "$work/data" --set listeners=PLAINTEXT://127.0.0.1:0 --set controller.listener=127.0.0.1:0 \
   --set raft.listener=127.0.0.1:0 --set inter.broker.listener=127.0.0.1:0 --set admin.listener=127.0.0.1:0 > "$work/out" 2>&1 &

@@ -23,7 +23,9 @@ cat > "$work/java/bin/java" << 'END'
 #!/usr/bin/env bash
 # Logs each call to $CALLS. A training run takes $REHEARSAL seconds.
 case " $* " in
-  *" rehearse "*) echo rehearse >> "$CALLS"; echo "$$" > "$CALLS.rehearsal"; exec sleep "${REHEARSAL:-0}" ;;
+  *" rehearse "*) echo rehearse >> "$CALLS"; echo "$$" > "$CALLS.rehearsal"
+    for option; do case $option in -XX:DumpLoadedClassList=*) echo java/lang/Object > "${option#*=}" ;; esac; done
+    exec sleep "${REHEARSAL:-0}" ;;
   *" -Xshare:dump "* | *" -XX:AOTMode=create "*)
     echo dump >> "$CALLS"
     [ "${DUMP:-}" != fails ] || { echo "no dump"; exit 1; }
@@ -167,6 +169,14 @@ echo "ok: commands work without an archive"
 rm -rf "$work/braid/cds"
 echo 'JAVA_VERSION="25"' > "$work/java/release"
 BRAID_CDS=now "$braid" version 2> "$work/err"
-made || fail "BRAID_CDS=now created no archive on Java 25"
-last_call | grep -q -- '-XX:AOTCache=.*\.aot' || fail "Java 25 does not use its archive"
-echo "ok: Java 25 uses an AOT cache"
+[ "$(archives)" = 2 ] || fail "BRAID_CDS=now did not create both archives on Java 25"
+last_call | grep -q -- '-XX:SharedArchiveFile=.*\.jsa' || fail "a command on Java 25 does not use its archive"
+"$braid" start
+last_call | grep -q -- '-XX:AOTCache=.*\.aot' || fail "a node on Java 25 does not use its AOT cache"
+echo "ok: on Java 25, nodes use an AOT cache and commands a class data archive"
+
+for command in produce consume; do
+  "$braid" "$command"
+  [[ $(last_call) != *TieredStopAtLevel* ]] || fail "braid $command cannot use the optimizing compiler"
+done
+echo "ok: bulk commands use the optimizing compiler"

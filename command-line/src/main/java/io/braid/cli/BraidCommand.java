@@ -50,7 +50,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -62,9 +61,6 @@ import picocli.CommandLine.Command;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:success", "1:failure", "2:invalid usage or configuration"})
 final class BraidCommand {
-    /** Conventional aliases of the {@code version} command. */
-    private static final List<String> VERSION_OPTIONS = List.of("-V", "--version");
-
     private static final List<String> NEED_ALL_COMMANDS = List.of("help", "completion");
 
     private BraidCommand() {}
@@ -83,10 +79,7 @@ final class BraidCommand {
         }
         int code;
         try {
-            Optional<StartArguments> start = StartArguments.plain(arguments);
-            code = start.isPresent()
-                    ? startNode(console, launcher, start.get())
-                    : execute(console, launcher, arguments);
+            code = dispatch(console, launcher, arguments);
         } catch (OutOfMemoryError e) {
             code = FailedCommand.onOutOfMemory(console);
         }
@@ -114,9 +107,13 @@ final class BraidCommand {
         return Optional.empty();
     }
 
-    private static int execute(Console console, NodeLauncher launcher, String... arguments) {
+    private static int dispatch(Console console, NodeLauncher launcher, String... arguments) {
+        Optional<StartArguments> start = StartArguments.plain(arguments);
+        if (start.isPresent()) {
+            return startNode(console, launcher, start.get());
+        }
         String[] words = arguments.clone();
-        if (words.length > 0 && VERSION_OPTIONS.contains(words[0])) {
+        if (words.length > 0 && Versions.OPTIONS.contains(words[0])) {
             words[0] = "version";
         }
         return commandLine(console, launcher, words).execute(words);
@@ -132,13 +129,15 @@ final class BraidCommand {
     }
 
     private static CommandLine commandLine(Console console, NodeLauncher launcher, String... arguments) {
+        Preloading preloading = Preloading.start();
         CommandLine line = new CommandLine(new BraidCommand());
-        Map<String, Supplier<Object>> commands = subcommands(launcher);
+        Map<String, Object> commands = subcommands(launcher);
         if (arguments.length > 0 && commands.containsKey(arguments[0]) && !NEED_ALL_COMMANDS.contains(arguments[0])) {
             // Register only the requested command: picocli's reflective setup takes longer than most commands.
-            commands.keySet().retainAll(List.of(arguments[0]));
+            Object command = commands.get(arguments[0]);
+            commands = Map.of(arguments[0], arguments.length > 1 ? narrowed(command, arguments[1]) : command);
         }
-        commands.forEach((name, command) -> line.addSubcommand(name, command.get()));
+        commands.forEach(line::addSubcommand);
         for (CommandLine group : line.getSubcommands().values()) {
             if (!group.getSubcommands().isEmpty()) {
                 group.getCommandSpec().usageMessage().synopsisSubcommandLabel("COMMAND");
@@ -155,54 +154,66 @@ final class BraidCommand {
         line.setParameterExceptionHandler((e, args) -> onWrongUsage(console, e));
         line.setExecutionExceptionHandler((e, command, parsed) -> FailedCommand.exitCode(console, e));
         line.setExecutionStrategy(parsed -> {
+            preloading.await();
             int code = new CommandLine.RunLast().execute(parsed);
             out.flush();
             return code;
         });
         prepare(console, line);
         line.getCommandSpec()
-                .addOption(CommandLine.Model.OptionSpec.builder(VERSION_OPTIONS.toArray(String[]::new))
+                .addOption(CommandLine.Model.OptionSpec.builder(Versions.OPTIONS.toArray(String[]::new))
                         .description("Print the version, like the version command.")
                         .build());
         return line;
     }
 
+    /** Reduces a command that only groups others to the requested one. Returns any other command unchanged. */
+    private static Object narrowed(Object command, String requested) {
+        if (command instanceof Class<?> group && group.getSuperclass() == Object.class) {
+            for (Class<?> member : group.getAnnotation(Command.class).subcommands()) {
+                if (member.getAnnotation(Command.class).name().equals(requested)) {
+                    return CommandLine.Model.CommandSpec.create().addSubcommand(requested, new CommandLine(member));
+                }
+            }
+        }
+        return command;
+    }
+
     /** Returns the subcommands by name, in the order in which the help lists them. */
-    private static Map<String, Supplier<Object>> subcommands(NodeLauncher launcher) {
-        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-        commands.put("start", () -> new StartCommand(launcher));
-        commands.put("topics", () -> TopicsCommand.class);
-        commands.put("groups", () -> GroupsCommand.class);
-        commands.put("queues", () -> QueuesCommand.class);
-        commands.put("transactions", () -> TransactionsCommand.class);
-        commands.put("users", () -> UsersCommand.class);
-        commands.put("tokens", () -> TokensCommand.class);
-        commands.put("acls", () -> AclsCommand.class);
-        commands.put("quotas", () -> QuotasCommand.class);
-        commands.put("rules", () -> RulesCommand.class);
-        commands.put("schemas", () -> SchemasCommand.class);
-        commands.put("mirror", () -> MirrorCommand.class);
-        commands.put("backup", () -> BackupCommand.class);
-        commands.put("restore", RestoreCommand::new);
-        commands.put("erase", EraseCommand::new);
-        commands.put("erasures", ErasuresCommand::new);
-        commands.put("produce", ProduceCommand::new);
-        commands.put("consume", ConsumeCommand::new);
-        commands.put("health", HealthCommand::new);
-        commands.put("balancer", BalancerCommand::new);
-        commands.put("storage", () -> StorageCommand.class);
-        commands.put("shards", () -> ShardsCommand.class);
-        commands.put("brokers", () -> BrokersCommand.class);
-        commands.put("quorum", () -> QuorumCommand.class);
-        commands.put("features", () -> FeaturesCommand.class);
-        commands.put("log", () -> LogCommand.class);
-        commands.put("secure", SecureCommand::new);
-        commands.put("profiles", () -> ProfilesCommand.class);
-        commands.put("completion", CompletionCommand::new);
-        commands.put("help", HelpCommand::new);
-        commands.put("version", VersionCommand::new);
-        commands.put(
-                "rehearse", () -> new RehearseCommand(launcher, (streams, words) -> run(streams, launcher, words)));
+    private static Map<String, Object> subcommands(NodeLauncher launcher) {
+        Map<String, Object> commands = new LinkedHashMap<>();
+        commands.put("start", new StartCommand(launcher));
+        commands.put("topics", TopicsCommand.class);
+        commands.put("groups", GroupsCommand.class);
+        commands.put("queues", QueuesCommand.class);
+        commands.put("transactions", TransactionsCommand.class);
+        commands.put("users", UsersCommand.class);
+        commands.put("tokens", TokensCommand.class);
+        commands.put("acls", AclsCommand.class);
+        commands.put("quotas", QuotasCommand.class);
+        commands.put("rules", RulesCommand.class);
+        commands.put("schemas", SchemasCommand.class);
+        commands.put("mirror", MirrorCommand.class);
+        commands.put("backup", BackupCommand.class);
+        commands.put("restore", RestoreCommand.class);
+        commands.put("erase", EraseCommand.class);
+        commands.put("erasures", ErasuresCommand.class);
+        commands.put("produce", ProduceCommand.class);
+        commands.put("consume", ConsumeCommand.class);
+        commands.put("health", HealthCommand.class);
+        commands.put("balancer", BalancerCommand.class);
+        commands.put("storage", StorageCommand.class);
+        commands.put("shards", ShardsCommand.class);
+        commands.put("brokers", BrokersCommand.class);
+        commands.put("quorum", QuorumCommand.class);
+        commands.put("features", FeaturesCommand.class);
+        commands.put("log", LogCommand.class);
+        commands.put("secure", SecureCommand.class);
+        commands.put("profiles", ProfilesCommand.class);
+        commands.put("completion", CompletionCommand.class);
+        commands.put("help", HelpCommand.class);
+        commands.put("version", VersionCommand.class);
+        commands.put("rehearse", new RehearseCommand(launcher, (streams, words) -> run(streams, launcher, words)));
         return commands;
     }
 

@@ -23,6 +23,9 @@ public final class Main {
             // The command reports client errors itself, in one line.
             System.setProperty("braid.log.kafka", "OFF");
         }
+        // picocli would load the classes of unused converters, and search all jars for Groovy.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+        System.setProperty("picocli.disable.closures", "true");
         String plugins = System.getenv().getOrDefault(Plugins.VARIABLE, "");
         try {
             if (!plugins.isEmpty()) {
@@ -31,6 +34,10 @@ public final class Main {
         } catch (IOException e) {
             Console.ofProcess().error(e.getMessage());
             System.exit(ExitCode.USAGE);
+        }
+        if (Versions.areRequested(arguments)) { // Parsing and System.exit would take most of the time.
+            System.out.println(Versions.text());
+            return;
         }
         if (arguments.length > 0 && !client) {
             ResidentMemory.follow();

@@ -1,10 +1,6 @@
 package io.braid.cli;
 
 import io.braid.cli.console.ConsoleCommand;
-import io.braid.protocol.json.Fields;
-import java.io.IOException;
-import java.io.InputStream;
-import java.util.Properties;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,14 +16,7 @@ final class VersionCommand extends ConsoleCommand {
     }
 
     @Override
-    protected void run() throws IOException {
-        Properties build = new Properties();
-        try (InputStream in = VersionCommand.class.getResourceAsStream("/io/braid/cli/build.properties")) {
-            build.load(in);
-        }
-        String braid = build.getProperty("version");
-        Fields others =
-                Fields.of("kafka-clients", build.getProperty("kafka-clients")).with("java", Runtime.version());
-        print(Fields.of("braid", braid).withAll(others), "braid " + braid + " " + Fields.text(others));
+    protected void run() {
+        print(Versions.fields(), Versions.text());
     }
 }

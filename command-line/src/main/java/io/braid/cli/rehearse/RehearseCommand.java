@@ -52,9 +52,16 @@ public final class RehearseCommand extends ConsoleCommand {
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"),
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end", "--json"),
             List.of("topics", "list"),
+            List.of("groups", "list"),
             List.of("topics", "describe", TOPIC),
             List.of("topics", "alter", TOPIC, "--config", "retention.ms=1000"),
             List.of("topics", "delete", TOPIC));
+
+    /** The schemas of the rehearsed records, by the extension of their file. */
+    private static final Map<String, String> SCHEMAS = Map.of(
+            "proto", "syntax = 'proto3'; message M { string text = 1; }",
+            "avsc", "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"text\",\"type\":\"string\"}]}",
+            "json", "{\"$schema\":\"http://json-schema.org/draft-07/schema#\",\"type\":\"object\"}");
 
     private static final List<List<String>> COMMANDS_AFTER_RESTART = List.of(
             List.of("shards", "elect", "--all"),
@@ -107,6 +114,9 @@ public final class RehearseCommand extends ConsoleCommand {
             Matcher address = KAFKA_ADDRESS.matcher(ready);
             if (address.find()) {
                 COMMANDS.forEach(command -> run(command, address.group(1)));
+                if (loadRounds == 0) { // A node loads all classes of an AOT cache, even if it uses no schema.
+                    rehearseSchemas(directory, address.group(1));
+                }
                 load(address.group(1));
             }
             Matcher admin = ADMIN_ADDRESS.matcher(ready);
@@ -115,6 +125,16 @@ public final class RehearseCommand extends ConsoleCommand {
                     send(admin.group(1), Integer.parseInt(admin.group(2)), request);
                 }
             }
+        }
+    }
+
+    private void rehearseSchemas(Path directory, String bootstrap) throws IOException {
+        for (Map.Entry<String, String> schema : SCHEMAS.entrySet()) {
+            String topic = schema.getKey();
+            Path file = Files.writeString(directory.resolveSibling("schema." + topic), schema.getValue());
+            run(List.of("schemas", "register", topic + "-value", file.toString()), bootstrap);
+            run(List.of("produce", topic, "--value-schema", "latest"), bootstrap);
+            run(List.of("consume", topic, "--from-beginning", "--exit-at-end", "--decode"), bootstrap);
         }
     }
 
@@ -170,7 +190,7 @@ public final class RehearseCommand extends ConsoleCommand {
     }
 
     private int run(List<String> command, String bootstrap) {
-        byte[] input = "one line\nanother line\n".getBytes(StandardCharsets.UTF_8);
+        byte[] input = "{\"text\":\"one line\"}\n{\"text\":\"another line\"}\n".getBytes(StandardCharsets.UTF_8);
         PrintStream errors = console.err();
         Console scratch = new Console(new ByteArrayInputStream(input), OutputStream.nullOutputStream(), errors);
         Stream<String> tail =
