@@ -37,6 +37,7 @@ public final class PageClient implements AutoCloseable {
 
     private final ClusterClient cluster;
     private final Duration timeout;
+    private String watchedTopic = "";
 
     /**
      * Connects to the cluster.
@@ -66,8 +67,12 @@ public final class PageClient implements AutoCloseable {
                         : CompletableFuture.failedFuture(new TimeoutException("broker " + broker + " is unreachable")));
     }
 
-    /** Returns the leader of each partition of an existing topic, or a negative number, and requests newer metadata. */
+    /** Returns the leader of each partition of an existing topic, or a negative number, and requests newer metadata. Stops watching the previous topic. */
     public IntUnaryOperator leaders(String topic) {
+        if (!watchedTopic.equals(topic)) { // Otherwise the watch would grow with each topic of a long list.
+            cluster.release(watchedTopic);
+            watchedTopic = topic;
+        }
         TopicRoute route = KafkaFutures.await(cluster.use(topic).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS));
         RoutingTable table = cluster.routing();
         cluster.refresh();
