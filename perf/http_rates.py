@@ -60,11 +60,12 @@ class Connection:
 
 
 class Bench:
-    def __init__(self, options, stack):
+    def __init__(self, options, stack, more_listeners="", more_settings=()):
         self.options, self.stack = options, stack
         self.directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         self.kafka, self.port, self.topics = free_port(), free_port(), {}
-        settings = [f"listeners=PLAINTEXT://{HOST}:{self.kafka}", f"admin.listener={HOST}:{self.port}"]
+        settings = [f"listeners=PLAINTEXT://{HOST}:{self.kafka}{more_listeners}", *more_settings]
+        settings += [f"admin.listener={HOST}:{self.port}"]
         settings += [f"{name}.listener={HOST}:{free_port()}" for name in ("controller", "raft", "inter.broker")]
         command = [options.braid, "start", "--data", self.directory / "data"]
         self.node = self.start(command + [word for one in settings for word in ("--set", one)], "braid ready")
@@ -108,10 +109,13 @@ class Bench:
             self.kcat_write(self.topics[partitions, codec], codec)
         return self.topics[partitions, codec]
 
-    def kcat_read(self, topic):
+    def kcat_read_options(self, topic):
         tuning = ["queued.min.messages=10000000", "queued.max.messages.kbytes=1000000", "fetch.wait.max.ms=10"]
         options = [word for one in tuning for word in ("-X", one)]
-        return lambda: self.kcat("-C", "-q", "-t", topic, "-o", "beginning", "-c", str(self.options.records), *options)
+        return ["-C", "-q", "-t", topic, "-o", "beginning", "-c", str(self.options.records), *options]
+
+    def kcat_read(self, topic):
+        return lambda: self.kcat(*self.kcat_read_options(topic))
 
     # Each case returns Braid's step and the reference's. A step returns the number of records that it has handled.
 
