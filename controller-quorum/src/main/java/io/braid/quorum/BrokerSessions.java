@@ -216,6 +216,10 @@ final class BrokerSessions {
         liveness.extendAll(byNs);
     }
 
+    void onTickChanged(long tickNs, long nowNs) {
+        silence.onTickChanged(tickNs, nowNs);
+    }
+
     /** Checks the sessions. Called on every tick of the controller, active or not. */
     void tick(long nowNs) {
         silence.tick(nowNs);

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +54,8 @@ import org.slf4j.LoggerFactory;
 public final class ControllerService implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerService.class);
     static final long TICK_MS = 50;
+    /** The interval of a node that is the entire cluster, and so has no failure to detect. */
+    private static final long ALONE_TICK_MS = 500;
     /** A tick that is this late indicates that the controller itself stalled. */
     private static final long STALL_NS = 500_000_000L;
 
@@ -72,6 +75,8 @@ public final class ControllerService implements AutoCloseable {
     private final MetadataBudget budget;
     private boolean leading;
     private long lastTickNs;
+    private long tickMs = TICK_MS;
+    private Future<?> nextTick;
 
     public ControllerService(QuorumNode node, ControllerConfig config) {
         this.runtime = node.runtime();
@@ -89,7 +94,7 @@ public final class ControllerService implements AutoCloseable {
         this.newTopics = config.newTopics();
         this.budget = new MetadataBudget(config.maxMetadataBytes());
         this.balancer = new BalancerService(node, hints, config.balancer(), budget);
-        thread.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        scheduleTick();
         node.addListener(fromQuorum);
     }
 
@@ -205,10 +210,33 @@ public final class ControllerService implements AutoCloseable {
         }
     }
 
+    private void scheduleTick() {
+        nextTick = thread.scheduleWithFixedDelay(this::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
+    }
+
+    /** Ticks rarely while this node is the only controller and the only broker. */
+    private void adjustTick() {
+        ClusterImage image = node.image();
+        boolean alone = leading
+                && image.controllers().size() <= 1
+                && image.brokers().size() == 1
+                && image.broker(node.self().nodeId())
+                        .filter(own -> !own.fenced())
+                        .isPresent();
+        long wantedMs = alone ? ALONE_TICK_MS : TICK_MS;
+        if (wantedMs != tickMs && !thread.isShutdown()) {
+            tickMs = wantedMs;
+            lastTickNs = runtime.nowNs();
+            brokers.onTickChanged(TimeUnit.MILLISECONDS.toNanos(tickMs), lastTickNs);
+            nextTick.cancel(false);
+            scheduleTick();
+        }
+    }
+
     private void tick() {
         try {
             long now = runtime.nowNs();
-            long late = now - lastTickNs - TimeUnit.MILLISECONDS.toNanos(TICK_MS);
+            long late = now - lastTickNs - TimeUnit.MILLISECONDS.toNanos(tickMs);
             lastTickNs = now;
             if (late > STALL_NS) {
                 LOG.warn("controller stalled, extending broker sessions ms={}", late / 1_000_000);
@@ -220,6 +248,7 @@ public final class ControllerService implements AutoCloseable {
                 disks.tick(now);
                 duties.tick(now);
             }
+            adjustTick();
         } catch (RuntimeException e) {
             LOG.error("controller tick failed", e);
         }
@@ -251,7 +280,10 @@ public final class ControllerService implements AutoCloseable {
     private final class FromQuorum implements QuorumListener {
         @Override
         public void onApplied(ClusterImage before, ClusterImage after, List<MetadataRecord> records, RequestId cause) {
-            onThread(() -> polls.onApplied(before, after, records, cause, runtime.nowNs()));
+            onThread(() -> {
+                polls.onApplied(before, after, records, cause, runtime.nowNs());
+                adjustTick();
+            });
         }
 
         @Override

@@ -32,12 +32,16 @@ final class SilentBrokers {
     }
 
     private final LivenessConfig config;
-    private final Lateness ticks;
+    private Lateness ticks;
     private final Map<Integer, Heartbeats> brokers = new TreeMap<>();
 
     SilentBrokers(LivenessConfig config, long tickNs, long nowNs) {
         this.config = config;
         this.ticks = new Lateness(tickNs, nowNs);
+    }
+
+    void onTickChanged(long tickNs, long nowNs) {
+        ticks = new Lateness(tickNs, nowNs);
     }
 
     /** Measures the controller's own stalls. */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class IdentityRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityRepair.class);
-    private static final long INTERVAL_MS = 1000;
+    private static final long INTERVAL_MS = 5000;
 
     private final List<Path> files = new ArrayList<>();
     private final ScheduledExecutorService thread;

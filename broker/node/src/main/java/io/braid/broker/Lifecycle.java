@@ -20,14 +20,20 @@ import org.slf4j.LoggerFactory;
  */
 final class Lifecycle implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
+    /** Tasks whose interval is a multiple of this run at common instants, so that they share their wake-ups. */
+    private static final long GRID_MS = 250;
+
+    private static final long MAX_ALIGNED_MS = 60_000;
 
     private final List<Component> components = new ArrayList<>();
     private final HandlerTable.Builder clientHandlers = HandlerTable.builder();
     private final PeerHandlers peerHandlers = new PeerHandlers();
+    private final NodeRuntime runtime;
     private final ScheduledExecutorService timers;
 
     Lifecycle(NodeRuntime runtime) {
-        timers = runtime.scheduler("braid-timers");
+        this.runtime = runtime;
+        timers = NodeRuntime.discarding(runtime.scheduler("braid-timers"));
     }
 
     /** Appends a component and registers its handlers. From now on, {@link #close} closes it. */
@@ -69,8 +75,18 @@ final class Lifecycle implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.error("event=timer_failed", e);
             }
+            every(intervalMs, task);
         };
-        var unused = timers.scheduleWithFixedDelay(guarded, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
+        var unused = timers.schedule(guarded, delayNs(intervalMs, runtime.nowNs()), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns the time until a task's next run, which differs from its interval by at most half of the grid. */
+    static long delayNs(long intervalMs, long nowNs) {
+        long gridNs = TimeUnit.MILLISECONDS.toNanos(GRID_MS);
+        long pastGridNs = intervalMs % GRID_MS == 0 && intervalMs <= MAX_ALIGNED_MS
+                ? Math.floorMod(nowNs + gridNs / 2, gridNs) - gridNs / 2
+                : 0;
+        return TimeUnit.MILLISECONDS.toNanos(intervalMs) - pastGridNs;
     }
 
     /**

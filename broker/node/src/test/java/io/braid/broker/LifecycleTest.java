@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LifecycleTest {
     private final List<String> calls = new ArrayList<>();
@@ -36,6 +38,12 @@ class LifecycleTest {
         lifecycle.close();
 
         assertThat(calls).containsExactly("close logs");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"250,0,250", "250,3,247", "1000,1124,876", "1000,1126,1124", "500,-10,510", "20,7,20", "300,7,300"})
+    void periodicTasksShareWakeUpsIfTheirIntervalsAllowIt(long intervalMs, long nowMs, long delayMs) {
+        assertThat(Lifecycle.delayNs(intervalMs, nowMs * 1_000_000)).isEqualTo(delayMs * 1_000_000);
     }
 
     private record Recorder(String name, List<String> calls) implements Component {

@@ -21,6 +21,9 @@ final class HeapSizing {
     /** The time after which a node that has stayed quiet shrinks again, if its slow allocation has enlarged the heap. */
     static final int REPEAT_SECONDS = 300;
 
+    /** The interval at which a node that has shrunk trims again, because the compiler keeps freeing native memory. */
+    private static final int TRIM_SECONDS = 30;
+
     /** G1 counts whole regions, which have at least 1 MiB. */
     private static final long RESOLUTION_BYTES = 2 << 20;
 
@@ -109,15 +112,16 @@ final class HeapSizing {
         }
         // The round's last cycle may still be running. A later one makes room, or else every collection would start a
         // cycle.
+        boolean trims = shrunk != null && quietSeconds % TRIM_SECONDS == 0;
         if (shrunk != null && shrunk.collections() == now.collections()) {
-            return keeping(quietFreeBytes(), 0, false);
+            return keeping(quietFreeBytes(), 0, trims);
         }
         long freeBytes = maxBytes / 100 * BUSY_FREE_PERCENT;
         // The time limit keeps a heap that cannot grow from being collected continuously.
         boolean cramped = busy
                 && busySeconds <= GROW_SECONDS
                 && now.committedBytes() < Math.min(maxBytes, now.oldBytes() + freeBytes / 2);
-        return keeping(freeBytes, cramped ? GROW_INTERVAL_MS : 0, false);
+        return keeping(freeBytes, cramped ? GROW_INTERVAL_MS : 0, trims);
     }
 
     private boolean isBusy(Sample now) {

@@ -23,6 +23,8 @@ class HeapSizingTest {
     private long cpuMsPerMib = 50;
     private int requestedCollections;
     private int trims;
+    private int laterTrims;
+    private long periodicMs;
 
     @Test
     void quietNodeShrinksOnceAndThenStopsCollecting() {
@@ -38,6 +40,7 @@ class HeapSizingTest {
         requestedCollections = 0;
         run(3600, 0);
         assertThat(requestedCollections).isZero();
+        assertThat(laterTrims).isBetween(100, 130);
     }
 
     @Test
@@ -106,7 +109,12 @@ class HeapSizingTest {
             Settings settings = sizing.next(new Sample(collections, eden << 20, old << 20, committed << 20, cpuMs));
             assertThat(settings.minFreePercent()).isBetween(0, settings.maxFreePercent());
             assertThat(settings.maxFreePercent()).isLessThan(100);
-            trims += settings.trimsNative() ? 1 : 0;
+            if (settings.trimsNative() && periodicMs > 0) { // the end of a round
+                trims++;
+            } else if (settings.trimsNative()) {
+                laterTrims++;
+            }
+            periodicMs = settings.periodicMs();
             eden += allocationPerSecond;
             cpuMs += cpuMsPerMib * allocationPerSecond;
             long young = Math.max(1, Math.min(YOUNG, committed - old));

@@ -1,6 +1,5 @@
 package io.braid.broker.schema;
 
-
 import io.braid.protocol.text.Utf8;
 import java.nio.ByteBuffer;
 

@@ -32,6 +32,9 @@ final class ShardThread implements Runnable {
     private static final int MAX_FOLLOW_UPS = 2;
 
     private static final long TICK_MS = 100;
+    /** A thread without shards has no timers. It only looks for messages to shards that it has just closed. */
+    private static final long UNUSED_TICK_MS = 2000;
+
     private static final long FULL_WAIT_NS = 100_000;
 
     /** An inline write that takes this long has probably waited for the disk. */
@@ -336,11 +339,12 @@ final class ShardThread implements Runnable {
     }
 
     private void park() {
+        long pauseMs = hosts.isEmpty() ? UNUSED_TICK_MS : TICK_MS;
         parked = true;
         ownership.unlock();
         try {
             if (inbox.isEmpty() && deferred.isEmpty() && running) {
-                LockSupport.parkNanos(this, TICK_MS * 1_000_000);
+                LockSupport.parkNanos(this, pauseMs * 1_000_000);
             }
         } finally {
             parked = false;
