@@ -30,11 +30,16 @@ public final class BraidIdentity {
 
     /** Returns whether a Braid cluster has reached {@link #MIN_LEVEL}. Braid reports Kafka's level only if it sends both names. */
     public static boolean hasMinLevel(ApiVersionsResponseData response) {
+        return hasLevel(response, MIN_LEVEL);
+    }
+
+    /** Like {@link #hasMinLevel}, for any level. */
+    public static boolean hasLevel(ApiVersionsResponseData response, short level) {
         return Stream.of(FEATURE, "metadata.version")
                 .map(name -> response.finalizedFeatures().find(name))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .filter(feature -> feature.maxVersionLevel() >= MIN_LEVEL)
+                .filter(feature -> feature.maxVersionLevel() >= level)
                 .isPresent();
     }
 

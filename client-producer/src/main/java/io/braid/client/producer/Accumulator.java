@@ -4,6 +4,7 @@ import io.braid.client.RecordHeader;
 import io.braid.client.routing.RoutingTable;
 import io.braid.client.routing.ShardTable;
 import io.braid.client.routing.TopicRoute;
+import io.braid.protocol.keys.KeyCondition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -215,13 +216,13 @@ final class Accumulator {
     }
 
     /**
-     * Appends records of one partition as a separate, conditional batch that requires the given end offset. Appends all
+     * Appends records of one partition as a separate, conditional batch. Appends all
      * of them, or none if memory is exhausted.
      */
-    Appended appendAt(long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
+    Appended appendAt(BatchCondition condition, List<SharedAccumulator.Append> records, LongSupplier clock) {
         pending.gate.check();
         TopicState active = activate(records.get(0).topic());
-        Appended appended = appender.appendAt(active, end, records, clock);
+        Appended appended = appender.appendAt(active, condition, records, clock);
         deactivateIfIdle(active);
         return appended;
     }
@@ -259,6 +260,7 @@ final class Accumulator {
         List<Batch> taken = new ArrayList<>(Math.min(lane.ready.size(), 1024));
         long drain = ++drains;
         int bytes = 0;
+        int keyed = 0;
         for (int left = lane.ready.size(); left > 0; left--) {
             PartitionState state = lane.ready.pollFirst();
             if (state.lane != lane) {
@@ -268,7 +270,9 @@ final class Accumulator {
             if (!state.hasQueued() || state.blocked() || state.delayed || state.drainedBy == drain) {
                 continue;
             }
-            if (bytes > 0 && bytes + state.head().bytes > settings.requestBytes()) {
+            keyed += state.head().condition instanceof BatchCondition.OnKey ? 1 : 0;
+            if (keyed > KeyCondition.MAX_BATCHES
+                    || (bytes > 0 && bytes + state.head().bytes > settings.requestBytes())) {
                 state.listed = true;
                 lane.ready.addFirst(state);
                 break;
@@ -409,20 +413,16 @@ final class Accumulator {
     }
 
     /**
-     * Fails a conditional batch whose partition ends at another offset. No attempt was appended, because the broker
+     * Fails a conditional batch whose condition does not hold. No attempt was appended, because the broker
      * would have recognized its sequence number. The next batch reuses that number.
      */
-    void onAppendConflict(Batch batch, long end, long nowNs) {
+    void onAppendConflict(Batch batch, RuntimeException conflict, long nowNs) {
         PartitionState state = returned(batch);
         state.failures = 0;
         if (state.inFlight == 0 && state.retries == null) {
             state.nextSequence = batch.sequence;
         }
-        complete(
-                batch,
-                -1,
-                -1,
-                new AppendConflictException(state.topic.name, state.partition, batch.requiredEndOffset, end));
+        complete(batch, -1, -1, conflict);
         pending.release(batch);
         settle(state, nowNs);
     }

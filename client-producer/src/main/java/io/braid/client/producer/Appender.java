@@ -81,7 +81,7 @@ final class Appender {
      * of them, or none if memory is exhausted.
      */
     Accumulator.Appended appendAt(
-            TopicState topic, long end, List<SharedAccumulator.Append> records, LongSupplier clock) {
+            TopicState topic, BatchCondition condition, List<SharedAccumulator.Append> records, LongSupplier clock) {
         int partition = records.get(0).partition();
         PartitionState state = pending.get(topic, partition);
         if (state != null && state.open != null) {
@@ -102,7 +102,7 @@ final class Appender {
                 discardOpenBatch(state);
                 return appended;
             }
-            state.open.requiredEndOffset = end;
+            state.open.condition = condition;
         }
         pending.closeOpen(state);
         return Accumulator.Appended.SEND;

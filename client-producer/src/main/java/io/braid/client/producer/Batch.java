@@ -13,9 +13,6 @@ final class Batch {
 
     private static final Object[] NO_LISTENERS = new Object[0];
 
-    /** Marks a batch as unconditional. */
-    static final long UNCONDITIONAL = -1;
-
     final long id; // increases in order of creation
     final PartitionState partition;
     final long createdNs;
@@ -29,7 +26,7 @@ final class Batch {
     int chargedBytes = HEAP_BYTES;
 
     // send state
-    long requiredEndOffset = UNCONDITIONAL;
+    BatchCondition condition; // null for an ordinary batch
     ProducerIdentity identity = ProducerIdentity.NONE;
     int sequence = -1;
     int attempts;
@@ -105,7 +102,7 @@ final class Batch {
     }
 
     boolean hasCondition() {
-        return requiredEndOffset != UNCONDITIONAL;
+        return condition != null;
     }
 
     /** Returns whether the batch may be split. A conditional batch must be appended atomically. */

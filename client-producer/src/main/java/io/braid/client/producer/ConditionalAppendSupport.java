@@ -20,10 +20,12 @@ final class ConditionalAppendSupport {
     private static final short API_VERSIONS_VERSION = 3;
 
     private final ClusterClient cluster;
+    private final short level;
     private volatile boolean supported;
 
-    ConditionalAppendSupport(ClusterClient cluster) {
+    ConditionalAppendSupport(ClusterClient cluster, short level) {
         this.cluster = cluster;
+        this.level = level;
     }
 
     /**
@@ -45,7 +47,7 @@ final class ConditionalAppendSupport {
         if (!supported) {
             throw new UnsupportedVersionException(
                     "conditional appends require a Braid cluster whose metadata.version is at least "
-                            + BraidIdentity.MIN_LEVEL
+                            + level
                             + ", because older brokers ignore the condition; run braid features upgrade");
         }
     }
@@ -53,15 +55,15 @@ final class ConditionalAppendSupport {
     /** Requests the feature levels again, because a connection caches those from the time it was opened. */
     private CompletableFuture<Boolean> query(BrokerLink link) {
         return link.request(API_VERSIONS_VERSION, ClientSoftware.apiVersionsRequest(), ApiVersionsResponseData.class)
-                .thenApply(ConditionalAppendSupport::isSupported);
+                .thenApply(response -> isSupported(response, level));
     }
 
     /**
      * Returns whether the response shows a Braid cluster at the required feature level. The level alone is not enough,
      * because Kafka has a feature with the same name but different levels.
      */
-    static boolean isSupported(ApiVersionsResponseData response) {
+    static boolean isSupported(ApiVersionsResponseData response, short level) {
         Errors.forCode(response.errorCode()).maybeThrow();
-        return BraidIdentity.isBraid(response) && BraidIdentity.hasMinLevel(response);
+        return BraidIdentity.isBraid(response) && BraidIdentity.hasLevel(response, level);
     }
 }

@@ -1,7 +1,6 @@
 package io.braid.client.producer;
 
 import io.braid.client.routing.BrokerNode;
-import io.braid.protocol.AppendCondition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -70,7 +69,7 @@ final class ProduceCall {
                     .setIndex(batch.partition.partition)
                     .setRecords(BatchWriter.records(batch));
             if (batch.hasCondition()) {
-                AppendCondition.add(one, batch.requiredEndOffset);
+                batch.condition.addTo(one);
             }
             data.partitionData().add(one);
         }

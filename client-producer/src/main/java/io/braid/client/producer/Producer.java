@@ -3,6 +3,8 @@ package io.braid.client.producer;
 import io.braid.client.ClusterClient;
 import io.braid.client.network.Futures;
 import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.BraidIdentity;
+import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.keys.KeyVersion;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -15,6 +17,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -118,7 +121,8 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         cluster = ClusterClient.open(config.client());
 
-        conditions = new ConditionalAppendSupport(cluster);
+        conditions = new ConditionalAppendSupport(
+                cluster, transactionalId.isPresent() ? KeyRequirement.FIRST_LEVEL : BraidIdentity.MIN_LEVEL);
 
         transactions = transactionalId.map(id -> new Transactions(cluster, shared, id, builder.transactionTimeout));
         BatchScope scope = transactions.isPresent() ? transactions.get() : BatchScope.NONE;
@@ -139,6 +143,14 @@ public final class Producer<K, V> implements AutoCloseable {
 
     ProducerConfig config() {
         return config;
+    }
+
+    ClusterClient cluster() {
+        return cluster;
+    }
+
+    RecordEncoder<K, V> encoder() {
+        return encoder;
     }
 
     EventLoop eventLoop() {
@@ -219,7 +231,7 @@ public final class Producer<K, V> implements AutoCloseable {
      */
     public CompletableFuture<RecordMetadata> sendIfEndIs(long end, ProducerRecord<K, V> record) {
         SendFuture future = new SendFuture();
-        sendTogether(end, List.of(record), future);
+        sendTogether(endingAt(end), List.of(record), future);
         return future;
     }
 
@@ -231,7 +243,7 @@ public final class Producer<K, V> implements AutoCloseable {
      */
     public CompletableFuture<List<RecordMetadata>> sendIfEndIs(long end, List<ProducerRecord<K, V>> records) {
         ConditionalAppendFuture future = new ConditionalAppendFuture(records.size());
-        sendTogether(end, records, future);
+        sendTogether(endingAt(end), records, future);
         return future;
     }
 
@@ -327,26 +339,48 @@ public final class Producer<K, V> implements AutoCloseable {
         }
     }
 
-    private void sendTogether(long end, List<ProducerRecord<K, V>> given, SendCallback callback) {
-        checkConditional(given);
+    private static ConditionOf endingAt(long end) {
         if (end < 0) {
             throw new IllegalArgumentException("the end offset must not be negative: " + end);
         }
+        return records -> new BatchCondition.EndsAt(end);
+    }
+
+    /** Derives the condition of a batch from its serialized records. May block. */
+    @FunctionalInterface
+    interface ConditionOf {
+        BatchCondition of(List<SharedAccumulator.Append> records) throws InterruptedException;
+    }
+
+    /** Sends records as one batch with a condition. */
+    void sendTogether(ConditionOf condition, List<ProducerRecord<K, V>> given, SendCallback callback) {
+        checkConditional(given);
         List<ProducerRecord<K, V>> records =
                 given.stream().map(interceptors::onSend).toList();
         List<SendCallback> listeners = records.stream()
                 .map(record -> interceptors.before(callback, record))
                 .toList();
         try {
-            appendTogether(end, records, listeners);
+            appendTogether(condition, records, listeners);
         } catch (InterruptedException e) {
-            listeners.forEach(listener -> listener.onCompletion(null, new InterruptException(e)));
+            reject(listeners, new InterruptException(e));
         } catch (RuntimeException e) {
-            listeners.forEach(listener -> listener.onCompletion(null, e));
+            reject(listeners, e);
         }
     }
 
-    private void appendTogether(long end, List<ProducerRecord<K, V>> records, List<SendCallback> listeners)
+    /** Reports records that have not reached a batch. They also fail the open transaction, which would otherwise commit without them. */
+    private void reject(List<SendCallback> listeners, RuntimeException cause) {
+        try {
+            transactions.ifPresent(open -> cluster.eventLoop().execute(() -> open.onRejected(cause)));
+        } catch (RejectedExecutionException e) {
+            // The producer is closed, so it commits nothing.
+        }
+        listeners.forEach(listener -> listener.onCompletion(null, cause));
+    }
+
+    private void appendTogether(
+            ConditionOf conditionOf, List<ProducerRecord<K, V>> records, List<SendCallback> listeners)
             throws InterruptedException {
         long maxBlockNs = config.maxBlock().toNanos();
         List<SharedAccumulator.Append> appends = new ArrayList<>(records.size());
@@ -374,8 +408,9 @@ public final class Producer<K, V> implements AutoCloseable {
         }
         encoder.checkSize(bytes);
         conditions.check(maxBlockNs);
+        BatchCondition condition = conditionOf.of(appends);
         Function<Accumulator, Accumulator.Appended> attempt =
-                accumulator -> accumulator.appendAt(end, appends, SharedAccumulator.CLOCK);
+                accumulator -> accumulator.appendAt(condition, appends, SharedAccumulator.CLOCK);
         if (shared.whenThereIsMemory(attempt, 0, () -> {}) == Accumulator.Appended.NO_MEMORY) {
             awaitMemory(attempt);
         }
@@ -394,9 +429,9 @@ public final class Producer<K, V> implements AutoCloseable {
         try {
             append(record, listener);
         } catch (InterruptedException e) {
-            listener.onCompletion(null, new InterruptException(e));
+            reject(List.of(listener), new InterruptException(e));
         } catch (RuntimeException e) {
-            listener.onCompletion(null, e);
+            reject(List.of(listener), e);
         }
     }
 

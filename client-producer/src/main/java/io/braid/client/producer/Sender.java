@@ -6,7 +6,6 @@ import io.braid.client.network.Backoff;
 import io.braid.client.network.BrokerLink;
 import io.braid.client.network.Failures;
 import io.braid.client.routing.RoutingTable;
-import io.braid.protocol.AppendCondition;
 import io.braid.protocol.MetadataVersionTag;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.DisconnectException;
@@ -260,9 +258,10 @@ final class Sender implements ClusterClient.Listener {
             accumulator.succeeded(reply.batch(), response.baseOffset(), response.logAppendTimeMs(), nowNs);
             return;
         }
-        OptionalLong end = AppendCondition.endIn(response);
-        if (end.isPresent()) {
-            accumulator.onAppendConflict(reply.batch(), end.getAsLong(), nowNs);
+        Optional<RuntimeException> conflict = Optional.ofNullable(reply.batch().condition)
+                .flatMap(condition -> condition.conflictIn(response, reply.batch()));
+        if (conflict.isPresent()) {
+            accumulator.onAppendConflict(reply.batch(), conflict.get(), nowNs);
             return;
         }
         log.debug(

@@ -3,7 +3,10 @@ package io.braid.client.producer;
 import io.braid.client.MemberOffsets;
 import io.braid.client.network.Futures;
 import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.keys.KeyVersion;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
@@ -101,6 +104,63 @@ public final class TransactionalProducer<K, V> implements AutoCloseable {
      */
     public void send(ProducerRecord<K, V> record, SendCallback callback) {
         producer.send(record, callback);
+    }
+
+    /**
+     * Sends records with the same topic and key, which are appended only if the key is still at a version. Until the transaction
+     * ends, no other condition on the key can succeed. The topic needs the settings of {@link Producer#sendIfVersionIs(String, ProducerRecord)},
+     * and the cluster needs {@code metadata.version} 17.
+     *
+     * <p>A conflict fails the transaction, with a {@link KeyConflictException} as the cause. A key that stays in an open transaction for
+     * a few seconds also counts as a conflict, so crossing transactions never deadlock. Pass all records of a key in one call.
+     *
+     * @return a future with the version that the key has if the transaction commits
+     * @throws IllegalArgumentException if {@code version} is malformed or {@code records} is empty
+     */
+    public CompletableFuture<KeyAppendResult> sendIfVersionIs(String version, List<ProducerRecord<K, V>> records) {
+        return sendToKey(Optional.of(KeyVersion.parse(version)), records);
+    }
+
+    /** Like {@link #sendIfVersionIs(String, List)}, for one record. */
+    public CompletableFuture<KeyAppendResult> sendIfVersionIs(String version, ProducerRecord<K, V> record) {
+        return sendIfVersionIs(version, List.of(record));
+    }
+
+    /** Like {@link #sendIfVersionIs(String, List)}, but requires that the key has no record; see {@link Producer#sendIfAbsent(ProducerRecord)}. */
+    public CompletableFuture<KeyAppendResult> sendIfAbsent(List<ProducerRecord<K, V>> records) {
+        return sendToKey(Optional.empty(), records);
+    }
+
+    /** Like {@link #sendIfAbsent(List)}, for one record. */
+    public CompletableFuture<KeyAppendResult> sendIfAbsent(ProducerRecord<K, V> record) {
+        return sendIfAbsent(List.of(record));
+    }
+
+    private CompletableFuture<KeyAppendResult> sendToKey(
+            Optional<KeyVersion> version, List<ProducerRecord<K, V>> records) {
+        TransactionalKeyAppend append = new TransactionalKeyAppend(producer.cluster(), producer.config(), version);
+        ConditionalAppendFuture written = new ConditionalAppendFuture(records.size());
+        producer.sendTogether(append, records, written);
+        return written.thenApply(append::result);
+    }
+
+    /**
+     * Makes {@link #commit} succeed only if a key is still at a version, and is in no open transaction. Use it for a key that your
+     * decision has read, but that this transaction does not write. The commit reads the key, which requires READ on its topic.
+     *
+     * @throws IllegalArgumentException if {@code version} is malformed, or the key is serialized as null
+     * @throws RuntimeException as listed in the class description
+     */
+    public void requireVersion(String topic, K key, String version) {
+        byte[] bytes = producer.encoder().keySerializer().serialize(topic, key);
+        if (bytes == null) {
+            throw new IllegalArgumentException("a null key has no version");
+        }
+        KeyDependency dependency = new KeyDependency(topic, bytes.clone(), KeyVersion.parse(version));
+        await(
+                onLoop(transactions -> transactions.require(dependency)),
+                producer.config().maxBlock(),
+                "the client's event loop is not responding; a callback may be blocking it");
     }
 
     /**

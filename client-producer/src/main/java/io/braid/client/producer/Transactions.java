@@ -6,6 +6,7 @@ import io.braid.client.IdentifiedOffsets;
 import io.braid.client.MemberOffsets;
 import io.braid.client.network.Failures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,6 +59,7 @@ final class Transactions implements BatchScope {
     private final CoordinatorCalls coordinator;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private Optional<GroupCalls> group = Optional.empty();
+    private final List<KeyDependency> dependencies = new ArrayList<>();
     private Sender sender;
 
     private ProducerIdentity identity = ProducerIdentity.NONE;
@@ -170,11 +172,23 @@ final class Transactions implements BatchScope {
         }
         stage = Stage.OPEN;
         joined = false;
+        dependencies.clear();
         boolean announces = !epochs;
         shared.gate(gate -> {
             gate.open(announces);
             return null;
         });
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** Makes the commit depend on a key that the transaction only reads. */
+    CompletableFuture<Void> require(KeyDependency key) {
+        Optional<RuntimeException> rejection =
+                rejection().or(() -> end.map(now -> new IllegalStateException("the transaction is ending")));
+        if (rejection.isPresent()) {
+            return CompletableFuture.failedFuture(rejection.get());
+        }
+        dependencies.add(key);
         return CompletableFuture.completedFuture(null);
     }
 
@@ -359,6 +373,29 @@ final class Transactions implements BatchScope {
 
     private void sendEnd(End now) {
         now.sent = true;
+        if (now.commit && !dependencies.isEmpty()) {
+            validate(now);
+        } else {
+            finish(now);
+        }
+    }
+
+    /** Follows the last write, so that of two transactions that read each other's keys, at least one finds the other's record. */
+    private void validate(End now) {
+        CompletableFuture<Void> valid = CompletableFuture.completedFuture(null);
+        for (KeyDependency key : dependencies) {
+            valid = valid.thenCompose(earlier -> key.validate(cluster));
+        }
+        valid.whenComplete((all, failed) -> {
+            if (end.equals(Optional.of(now)) && failed == null) {
+                finish(now);
+            } else if (end.equals(Optional.of(now))) {
+                onFailure(Failures.unchecked(failed));
+            }
+        });
+    }
+
+    private void finish(End now) {
         if (!joined && !shared.gate(TransactionGate::used)) {
             ended(now);
             return;
@@ -446,6 +483,13 @@ final class Transactions implements BatchScope {
         end = Optional.empty();
         abandonRecords(abortable);
         committing.ifPresent(now -> now.done.completeExceptionally(abortable));
+    }
+
+    /** Handles a send that has failed before it reached a batch. A transaction that is ending has not accepted that record. */
+    void onRejected(RuntimeException cause) {
+        if (stage == Stage.OPEN && end.isEmpty()) {
+            onFailure(cause);
+        }
     }
 
     private void onFatal(RuntimeException given) {

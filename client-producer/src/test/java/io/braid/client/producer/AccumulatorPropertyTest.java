@@ -132,7 +132,8 @@ class AccumulatorPropertyTest {
                         new SharedAccumulator.Append(topic, partition, nowNs / 1000, null, bytes, List.of(), value));
                 sent.get(partition).add(value);
             }
-            while (accumulator.appendAt(end, records, () -> nowNs) == Accumulator.Appended.NO_MEMORY) {
+            while (accumulator.appendAt(new BatchCondition.EndsAt(end), records, () -> nowNs)
+                    == Accumulator.Appended.NO_MEMORY) {
                 accumulator.waiting(1);
                 step();
                 accumulator.waiting(-1);
@@ -212,7 +213,7 @@ class AccumulatorPropertyTest {
                     wire.batch.producerEpoch(),
                     wire.batch.baseSequence(),
                     wire.ints(),
-                    batch.requiredEndOffset);
+                    requiredEnd(batch));
         }
 
         void respond(Lane lane, List<Batch> request) {
@@ -231,7 +232,14 @@ class AccumulatorPropertyTest {
                     if (outcome.error() == Errors.NONE) {
                         accumulator.succeeded(batch, outcome.baseOffset(), -1, nowNs);
                     } else if (outcome.error() == AppendCondition.CONFLICT) {
-                        accumulator.onAppendConflict(batch, outcome.baseOffset(), nowNs);
+                        accumulator.onAppendConflict(
+                                batch,
+                                new AppendConflictException(
+                                        batch.partition.topic.name,
+                                        batch.partition.partition,
+                                        requiredEnd(batch),
+                                        outcome.baseOffset()),
+                                nowNs);
                     } else {
                         accumulator.failed(batch, outcome.error(), null, nowNs);
                     }
@@ -393,7 +401,7 @@ class AccumulatorPropertyTest {
                 assertThat(one.failure()).isInstanceOf(AppendConflictException.class);
                 assertThat(batch.hasCondition()).isTrue();
             } else if (batch.hasCondition()) {
-                int place = (int) batch.requiredEndOffset + value % TOGETHER;
+                int place = (int) requiredEnd(batch) + value % TOGETHER;
                 assertThat(world.partitions[batch.partition.partition].log.get(place))
                         .isEqualTo(value);
             }
@@ -419,5 +427,9 @@ class AccumulatorPropertyTest {
         assertThat(world.ended).hasSize(RECORDS);
         world.accumulator.close();
         assertThat(world.pool.usedBytes()).isZero();
+    }
+
+    private static long requiredEnd(Batch batch) {
+        return batch.condition instanceof BatchCondition.EndsAt end ? end.offset() : SimulatedPartition.UNCONDITIONAL;
     }
 }

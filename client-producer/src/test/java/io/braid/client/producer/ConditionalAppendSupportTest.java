@@ -30,6 +30,8 @@ class ConditionalAppendSupportTest {
         if (who.contains("Braid")) {
             BraidIdentity.addTo(response, level, level);
         }
-        assertThat(ConditionalAppendSupport.isSupported(response)).as(who).isEqualTo(heeded);
+        assertThat(ConditionalAppendSupport.isSupported(response, BraidIdentity.MIN_LEVEL))
+                .as(who)
+                .isEqualTo(heeded);
     }
 }

@@ -14,6 +14,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * thread-safe.
  */
 final class SimulatedPartition {
+    static final long UNCONDITIONAL = -1;
+
     private static final int KEPT = 5;
 
     final List<Integer> log = new ArrayList<>();
@@ -38,7 +40,7 @@ final class SimulatedPartition {
     record Outcome(Errors error, long baseOffset) {}
 
     Outcome append(long producerId, short epoch, int sequence, List<Integer> values) {
-        return append(producerId, epoch, sequence, values, Batch.UNCONDITIONAL);
+        return append(producerId, epoch, sequence, values, UNCONDITIONAL);
     }
 
     /** @param onlyAt the required log end offset */
@@ -67,7 +69,7 @@ final class SimulatedPartition {
                 return new Outcome(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, -1);
             }
         }
-        if (onlyAt != Batch.UNCONDITIONAL && onlyAt != log.size()) {
+        if (onlyAt != UNCONDITIONAL && onlyAt != log.size()) {
             return new Outcome(AppendCondition.CONFLICT, log.size());
         }
         if (begins) {

@@ -21,6 +21,9 @@ public final class KeyCondition {
     public static final int TAG = 10_014;
     public static final short FIRST_LEVEL = BraidIdentity.MIN_LEVEL;
 
+    /** The limit for such batches in one request. Each can cost a task of the reader threads, which all clients share. */
+    public static final int MAX_BATCHES = 16;
+
     /** The error for an unmet condition. Nothing was appended. */
     public static final Errors CONFLICT = Errors.INVALID_UPDATE_VERSION;
 

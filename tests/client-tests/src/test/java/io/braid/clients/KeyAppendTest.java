@@ -50,6 +50,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
@@ -123,6 +125,65 @@ class KeyAppendTest {
                 .all()
                 .get();
         cluster.awaitLatestMetadata();
+    }
+
+    @Test
+    void transactionCommitsOnlyIfAllItsConditionsHold() throws Exception {
+        cluster.createTopic("ledger", 40, PLACED);
+        cluster.awaitLatestMetadata();
+        String limit = producer.sendIfAbsent(record("ledger", "limit")).get().version();
+        try (var one = builder(cluster.bootstrap()).buildTransactional("ledger")) {
+            one.begin();
+            var opened = IntStream.range(0, 60)
+                    .mapToObj(i -> one.sendIfAbsent(record("ledger", "k" + i)))
+                    .toList();
+            one.requireVersion("ledger", "limit", limit);
+            one.commit();
+            String first = opened.get(0).get().version();
+            producer.sendIfVersionIs(limit, record("ledger", "limit")).get();
+
+            List<Runnable> failing = List.of(
+                    () -> one.requireVersion("ledger", "limit", limit),
+                    () -> one.sendIfAbsent(record("ledger", "k1")).isDone(),
+                    () -> one.send(new ProducerRecord<>("ledger", "k2", "x".repeat(2 << 20)))
+                            .isDone());
+            for (Runnable step : failing) {
+                one.begin();
+                one.sendIfVersionIs(first, record("ledger", "k0")).get();
+                step.run();
+                assertThatThrownBy(one::commit)
+                        .isInstanceOf(TransactionAbortableException.class)
+                        .hasCauseInstanceOf(
+                                failing.indexOf(step) < 2 ? KeyConflictException.class : RecordTooLargeException.class);
+                one.abort();
+            }
+
+            assertThat(producer.sendIfVersionIs(first, record("ledger", "k0"))
+                            .get()
+                            .version())
+                    .isNotEqualTo(first);
+        }
+    }
+
+    @Test
+    void crossingTransactionsDoNotDeadlock() throws Exception {
+        cluster.createTopic("crossed", 4, PLACED);
+        cluster.awaitLatestMetadata();
+        try (var one = builder(cluster.bootstrap()).buildTransactional("one");
+                var other = builder(cluster.bootstrap()).buildTransactional("other")) {
+            one.begin();
+            other.begin();
+            one.sendIfAbsent(record("crossed", "a")).get();
+            other.sendIfAbsent(record("crossed", "c")).get();
+
+            assertThat(conflict(one.sendIfAbsent(record("crossed", "c")))).hasMessageContaining("open transaction");
+            one.abort();
+
+            String version = other.sendIfAbsent(record("crossed", "a")).get().version();
+            other.commit();
+            assertThat(conflict(producer.sendIfAbsent(record("crossed", "a"))).currentVersion())
+                    .contains(version);
+        }
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.braid.broker.shard.replica.PartitionAppend;
 import io.braid.image.ClusterImage;
 import io.braid.image.SchemaTable;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.limit.LogLimiter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,9 +44,6 @@ public final class Appends {
 
     /** The largest request that the event loop decompresses itself. */
     private static final int MAX_QUICK_REQUEST_BYTES = 64 << 10;
-
-    /** Each condition on a key can cost a task of the reader threads, which all clients share. */
-    private static final int MAX_KEY_CONDITIONS = 16;
 
     private static final long MAX_SWITCH_WAIT_MS = 500;
     private static final long REROUTE_BACKOFF_MS = 5;
@@ -233,10 +231,10 @@ public final class Appends {
             for (TopicProduce topic : topics) {
                 for (PartitionProduce p : topic.partitions()) {
                     boolean due = p.takeForSubmission();
-                    if (due && p.dependsOnKeys() && byKey.size() == MAX_KEY_CONDITIONS) {
+                    if (due && p.dependsOnKeys() && byKey.size() == KeyCondition.MAX_BATCHES) {
                         p.reject(
                                 Errors.INVALID_REQUEST,
-                                "a request may have at most " + MAX_KEY_CONDITIONS
+                                "a request may have at most " + KeyCondition.MAX_BATCHES
                                         + " batches with a condition on their key");
                     } else if (due && p.dependsOnKeys()) {
                         byKey.add(p);
