@@ -38,7 +38,7 @@ public final class LatestRecordSelector {
     /** The state of the partition's producers. May block. */
     public interface Producers {
         /** Returns whether an offset is the last offset of a producer's latest batch. */
-        boolean isNewest(long lastOffset) throws IOException;
+        boolean isNewest(long producerId, long lastOffset) throws IOException;
     }
 
     private final OffsetMap latest;
@@ -252,7 +252,7 @@ public final class LatestRecordSelector {
         }
         long producerId = BatchHeader.producerId(batch, at);
         boolean writesLater = producerId == lastProducerId && lastOffset < lastProducerOffset;
-        return producerId >= 0 && !writesLater && producers.isNewest(lastOffset);
+        return producerId >= 0 && !writesLater && producers.isNewest(producerId, lastOffset);
     }
 
     /** Returns the bytes read. The dirty section is counted twice. */

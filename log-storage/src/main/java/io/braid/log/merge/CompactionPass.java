@@ -112,7 +112,7 @@ final class CompactionPass implements AutoCloseable {
     private boolean compact(PartitionJob job, CopyErasures erasures, Set<Segment> obsolete) throws IOException {
         map.clear();
         LatestRecordSelector latest = new LatestRecordSelector(
-                map, source, source::isNewestOfProducer, source.state().aborted(), decompression);
+                map, source, source::isNewestBatchOf, source.state().aborted(), decompression);
         latest.keepChangesOf(source.state().stream());
         boolean erases = erasures.jobs().containsKey(source.key());
         if (erases) {

@@ -13,6 +13,7 @@ import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import io.braid.log.table.TableReader;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -174,11 +175,19 @@ final class PartitionSource implements BatchSource, AutoCloseable {
     }
 
     /** Returns whether an offset is the last offset of a producer's latest batch. */
-    boolean isNewestOfProducer(long lastOffset) throws IOException {
+    boolean isNewestBatchOf(long producerId, long lastOffset) throws IOException {
+        if (CommandId.isCommand(producerId)) { // a partition can have more commands than the heap holds
+            return table.producer(key.idMsb(), key.idLsb(), key.partition(), producerId)
+                    .filter(command -> command.lastOffset() == lastOffset)
+                    .isPresent();
+        }
         if (producerOffsets == null) {
             LongHashSet found = new LongHashSet();
-            table.forEachProducer(
-                    key.idMsb(), key.idLsb(), key.partition(), producer -> found.add(producer.lastOffset()));
+            table.forEachProducer(key.idMsb(), key.idLsb(), key.partition(), producer -> {
+                if (!CommandId.isCommand(producer.producerId())) {
+                    found.add(producer.lastOffset());
+                }
+            });
             producerOffsets = found;
         }
         return producerOffsets.contains(lastOffset);

@@ -6,6 +6,7 @@ import io.braid.log.table.PartitionState;
 import io.braid.log.table.ProducerState;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;
+import io.braid.protocol.records.CommandId;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public record PartitionProducers(
     public record Producer(long id, short epoch, int lastSequence, long lastTimestampMs, long transactionStart) {}
 
     /**
-     * Returns the producers with the highest ids, which started most recently, in descending order. Looks up each
+     * Returns the producers with the highest ids, which started most recently, in descending order, and no finished commands. Looks up each
      * producer's newest batch in the index, which may block.
      */
     public List<Producer> newest(int max) throws IOException {
@@ -44,7 +45,9 @@ public record PartitionProducers(
                 return List.of();
             }
             reader.forEachProducer(partition.idMsb(), partition.idLsb(), partition.partition(), producer -> {
-                newest.addFirst(producer);
+                if (!CommandId.isCommand(producer.producerId()) || transactions.containsKey(producer.producerId())) {
+                    newest.addFirst(producer);
+                }
                 if (newest.size() > max) {
                     newest.removeLast();
                 }

@@ -15,6 +15,15 @@ record ProducerSnapshot(RowView rows, long expiredBeforeMs) {
         ProducerRow.forEach(rows, partitions.producers(partitionRow), visitor);
     }
 
+    /** Returns the cached row of a producer, or -1. */
+    int find(PartitionTableSnapshot partitions, int partitionRow, long producerId) {
+        int row = partitions.producers(partitionRow);
+        while (row >= 0 && producerId(row) != producerId) {
+            row = rows.getInt(row, producerId < producerId(row) ? ProducerRow.LEFT : ProducerRow.RIGHT);
+        }
+        return row;
+    }
+
     long producerId(int row) {
         return rows.getLong(row, ProducerRow.PRODUCER_ID);
     }

@@ -19,6 +19,15 @@ public record ProducerState(
         long timestampMs,
         int firstSequence) {
 
+    /** Returns the maximum timestamp of a command's batch, provided that it was less than 24 days old when the log applied it. */
+    public long commandTimestampMs() {
+        return commandTimestampMs(timestampMs, firstSequence);
+    }
+
+    static long commandTimestampMs(long appliedMs, int lowBits) {
+        return appliedMs - ((appliedMs - lowBits) & Integer.MAX_VALUE);
+    }
+
     @FunctionalInterface
     public interface Visitor {
         void visit(ProducerState state) throws IOException;

@@ -218,9 +218,9 @@ public final class ProducerTable {
         setFirstSequence(row, (int) BatchHeader.maxTimestamp(buffer, at) & Integer.MAX_VALUE);
     }
 
-    /** Returns the maximum timestamp of a command's batch, provided that it was less than 24 days old when this log applied it. */
+    /** See {@link ProducerState#commandTimestampMs()}. */
     public long commandTimestampMs(int row) {
-        return timestampMs(row) - ((timestampMs(row) - firstSequence(row)) & Integer.MAX_VALUE);
+        return ProducerState.commandTimestampMs(timestampMs(row), firstSequence(row));
     }
 
     private int cachedOrAdded(int partitionRow, long producerId) {

@@ -21,6 +21,9 @@ public final class TableReader implements AutoCloseable {
     private final StateReader lookups;
     private final StateKey key = new StateKey();
 
+    /** Null until it is needed. */
+    private StateReader scattered;
+
     TableReader(TableSnapshot tables) throws SegmentDeletedException {
         this.tables = tables;
         this.stored = tables.stored();
@@ -114,6 +117,19 @@ public final class TableReader implements AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns a producer that has not expired. Efficient for ids in any order. */
+    public Optional<ProducerState> producer(long idMsb, long idLsb, int partition, long producerId) throws IOException {
+        int row = tables.cached().find(idMsb, idLsb, partition);
+        int cached = row < 0 ? -1 : tables.producers().find(tables.cached(), row, producerId);
+        ProducerState state = cached < 0 ? null : tables.producers().state(cached);
+        if (cached < 0 && (row < 0 || !tables.cached().hasAllProducers(row))) {
+            scattered = scattered == null ? stored.runs().lookups() : scattered;
+            state = stored.producer(scattered, StateEntries.producerKey(key, idMsb, idLsb, partition, producerId));
+        }
+        return Optional.ofNullable(state)
+                .filter(found -> found.timestampMs() >= tables.producers().expiredBeforeMs());
+    }
+
     /** Visits a partition's producers that have not expired, by ascending id. The visitor must not use this reader. */
     public void forEachProducer(long idMsb, long idLsb, int partition, ProducerState.Visitor visitor)
             throws IOException {
@@ -157,5 +173,8 @@ public final class TableReader implements AutoCloseable {
     @Override
     public void close() {
         lookups.close();
+        if (scattered != null) {
+            scattered.close();
+        }
     }
 }

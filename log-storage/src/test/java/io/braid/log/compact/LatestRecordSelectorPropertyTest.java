@@ -147,7 +147,7 @@ class LatestRecordSelectorPropertyTest {
         LatestRecordSelector pass = new LatestRecordSelector(
                 new OffsetMap((long) mapSlots * OffsetMap.ENTRY_BYTES, 0.9, new byte[16]),
                 this::forEach,
-                producers::containsValue,
+                (producerId, lastOffset) -> producers.containsValue(lastOffset),
                 AbortedRanges.NONE,
                 BufferSupplier.NO_CACHING);
         long from = Math.max(dirtyOffset, logStart);

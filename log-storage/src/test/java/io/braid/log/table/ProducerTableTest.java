@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.log.state.MemoryRuns;
 import io.braid.log.state.StateBudget;
+import io.braid.protocol.records.EndOfTransaction;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
 
 class ProducerTableTest {
@@ -66,6 +72,10 @@ class ProducerTableTest {
                 List<ProducerState> found = new ArrayList<>();
                 reader.forEachProducer(9, 9, partition, found::add);
                 assertThat(found).containsExactlyElementsOf(model.get(partition).values());
+                for (long producerId = 255_000; producerId >= 0; producerId -= 1000) {
+                    assertThat(reader.producer(9, 9, partition, producerId))
+                            .isEqualTo(Optional.ofNullable(model.get(partition).get(producerId)));
+                }
             }
         }
     }
@@ -85,6 +95,36 @@ class ProducerTableTest {
     private static ProducerState find(LogTables tables, int partition, long producerId) {
         int row = tables.producers.find(tables.partitions.findOrAdd(9, 9, partition), producerId);
         return row < 0 ? null : tables.producers.snapshot().state(row);
+    }
+
+    @Test
+    void commandKeepsItsBatchUnlessItsTransactionAborts() throws IOException {
+        LogTables tables = new LogTables(new StateBudget(1 << 20), 42);
+        int partition = tables.partitions.findOrAdd(9, 9, 0);
+        long writtenMs = 1_800_000_000_123L;
+        long committed = 0x4000_0000_0000_0001L;
+        long aborted = 0x5FFF_FFFF_FFFF_FFFFL;
+        for (long id : new long[] {committed, aborted}) {
+            SimpleRecord record = new SimpleRecord(writtenMs, new byte[1]);
+            ByteBuffer batch = MemoryRecords.withTransactionalRecords(
+                            Compression.NONE, id, (short) 7, Integer.MAX_VALUE, record, record)
+                    .buffer();
+            tables.producers.onBatch(partition, batch, 0, writtenMs + 5_000);
+            tables.producers.onBatch(
+                    partition,
+                    EndOfTransaction.of(id, (short) 8, id == committed, 0, writtenMs + 6_000),
+                    0,
+                    writtenMs + 6_000);
+        }
+
+        flush(tables);
+        tables.eviction().evictAll();
+
+        assertThat(find(tables, 0, committed))
+                .isEqualTo(new ProducerState(
+                        committed, (short) 7, 0, 1, 1, writtenMs + 5_000, (int) writtenMs & Integer.MAX_VALUE));
+        assertThat(find(tables, 0, committed).commandTimestampMs()).isEqualTo(writtenMs);
+        assertThat(find(tables, 0, aborted).lastSequence()).isEqualTo(-1);
     }
 
     @Test

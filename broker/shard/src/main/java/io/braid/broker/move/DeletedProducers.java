@@ -6,6 +6,7 @@ import io.braid.log.table.StreamState;
 import io.braid.log.table.TableReader;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -90,7 +91,7 @@ final class DeletedProducers {
                 producer.lastOffset(),
                 0,
                 TimestampType.CREATE_TIME,
-                -1,
+                CommandId.isCommand(producer.producerId()) ? producer.commandTimestampMs() : -1,
                 false,
                 false);
     }

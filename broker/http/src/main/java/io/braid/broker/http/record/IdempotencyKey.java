@@ -7,6 +7,7 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.ProducerHeaders;
 import io.braid.broker.http.api.Route;
 import io.braid.controller.MetadataVersion;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.CommandId;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.ByteBuffer;
@@ -33,9 +34,10 @@ final class IdempotencyKey {
     private int records;
     private int recordsWithTime;
 
-    private IdempotencyKey(Call call, String id) {
-        add(call.caller().principal().toString());
-        add(call.client().subject());
+    /** @param subject the subject of the user's token, or an empty string */
+    IdempotencyKey(Principal user, String subject, String id) {
+        add(user.toString());
+        add(subject);
         add(id);
         byte[] secret = hash.digest();
         idHash = ByteBuffer.wrap(secret).getLong();
@@ -61,7 +63,7 @@ final class IdempotencyKey {
                 throw HttpError.invalid("the request has both " + Route.IDEMPOTENCY_KEY + " and Producer-Id; keep one");
             }
             requireLevel(cluster, Route.IDEMPOTENCY_KEY);
-            return new IdempotencyKey(call, id);
+            return new IdempotencyKey(call.caller().principal(), call.client().subject(), id);
         });
     }
 
