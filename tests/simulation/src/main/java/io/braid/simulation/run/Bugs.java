@@ -6,6 +6,7 @@ import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.erasure.ErasureBugs;
 import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.live.LiveWorkload;
+import io.braid.simulation.live.TransferWorkload;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
 import io.braid.simulation.records.ConditionWorkload;
@@ -38,6 +39,7 @@ public final class Bugs {
         all.addAll(KeyWorkload.BUGS);
         all.addAll(SchemaWorkload.BUGS);
         all.addAll(LiveWorkload.BUGS);
+        all.addAll(TransferWorkload.BUGS);
         all.addAll(ErasureBugs.ALL);
         return all;
     }

@@ -14,6 +14,7 @@ import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.live.LiveWorkload;
+import io.braid.simulation.live.TransferWorkload;
 import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.operators.OperatorWorkload;
 import io.braid.simulation.queues.QueueWorkload;
@@ -234,6 +235,15 @@ public enum Feature {
      * topics; conditional appends are linearizable; in the end, reads and appends succeed.
      */
     KEYS(KeyWorkload::new),
+
+    /**
+     * Clients on every node transfer money between the keys of two topics, some with a condition on a third key, and make unconditional
+     * deposits. Responses are lost, and commands are repeated on other nodes, also much later. One topic may be compacted.
+     *
+     * <p>Checks: a command is stored once, in all its keys or in none; a retry returns the first offsets; the history is serializable; a
+     * load shows every acknowledged write; no key stays locked.
+     */
+    TRANSFERS(TransferWorkload::new),
     /**
      * A generated application uses Braid's clients: names, patterns and wide topics on both sides of the scan threshold,
      * {@code latest}, four ways to commit, seeks and listeners. Its topics are created, deleted, re-created and denied.
