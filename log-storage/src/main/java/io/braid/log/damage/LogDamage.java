@@ -70,6 +70,7 @@ public final class LogDamage {
     private volatile Segment checked;
     private volatile boolean changed;
     private volatile boolean beyondRepair;
+    private volatile int noIntactLeaderEpoch = -1;
     private volatile boolean pointsTried;
     private Segment lastSuspect;
     private long lastSuspectMs;
@@ -355,6 +356,15 @@ public final class LogDamage {
     /** Records whether the last attempt at a repair has found no intact copy. */
     public void beyondRepair(boolean failed) {
         beyondRepair = failed;
+    }
+
+    /** Records that a leader epoch has no leader, or a damaged one. */
+    public void onNoIntactLeader(int leaderEpoch) {
+        noIntactLeaderEpoch = leaderEpoch;
+    }
+
+    public boolean lacksIntactLeader(int leaderEpoch) {
+        return noIntactLeaderEpoch == leaderEpoch;
     }
 
     /** Records that an attempt has found no repair in the restore points. */

@@ -247,8 +247,27 @@ public final class ReplicaRepair implements Component {
                 .thenCompose(wanted -> (wanted || !damage.needsCopy()
                                 ? CompletableFuture.completedFuture(wanted)
                                 : rebuilds.attempt(shard.id(), others))
-                        .thenAccept(repairable -> damage.beyondRepair(!repairable))
+                        .thenCompose(repairable -> {
+                            damage.beyondRepair(!repairable);
+                            return repairable ? CompletableFuture.completedFuture(null) : checkLeader(shard, damage);
+                        })
                         .thenApply(done -> wanted));
+    }
+
+    /** An unreachable leader may be intact. */
+    private CompletableFuture<Void> checkLeader(ShardImage shard, LogDamage damage) {
+        CompletableFuture<Boolean> intact = shard.leader() == ShardImage.NO_LEADER || shard.leader() == self
+                ? CompletableFuture.completedFuture(false)
+                : isIntact(shard, shard.leader()).exceptionally(unreachable -> true);
+        return intact.thenAccept(yes -> {
+            if (!yes) {
+                damage.onNoIntactLeader(shard.leaderEpoch());
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> isIntact(ShardImage shard, int broker) {
+        return ask(broker, shard.id(), Uuid.ZERO_UUID, 0, NO_BATCH).thenApply(ReplicaBatchResponse::intact);
     }
 
     /** A follower stays in an ISR that has already lost a member, because writes may need it. It still serves most batches. */
@@ -261,7 +280,7 @@ public final class ReplicaRepair implements Component {
                 others.stream()
                         .filter(broker -> !needed && shard.isr().contains(broker))
                         .toList(),
-                broker -> ask(broker, shard.id(), Uuid.ZERO_UUID, 0, NO_BATCH).thenApply(ReplicaBatchResponse::intact));
+                broker -> isIntact(shard, broker));
     }
 
     private void replace(int shardId, boolean wanted) {

@@ -69,9 +69,15 @@ final class ReplicaFollowing extends ShardComponent {
                                 .tolerating(toleratesGap() ? gapEndLsn() : 0));
     }
 
-    /** If the tables include a gap's entries, the log reuses no offsets, so it may continue while no replica can repair it. */
+    /**
+     * If the tables include a gap's entries, the log reuses no offsets, so it may continue while no replica can repair it. It must
+     * not join an intact leader's ISR, because it could then replace that leader.
+     */
     private boolean toleratesGap() {
-        return log.damage().areTablesComplete() && log.damage().isBeyondRepair() && !log.lacksCommittedEntries();
+        return log.damage().areTablesComplete()
+                && log.damage().isBeyondRepair()
+                && !log.lacksCommittedEntries()
+                && (replica.electable() || log.damage().lacksIntactLeader(replica.leaderEpoch()));
     }
 
     private ReplicaLog.Loss loss() {
