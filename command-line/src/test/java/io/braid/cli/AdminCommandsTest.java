@@ -3,6 +3,7 @@ package io.braid.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.node.TestNode;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.Profiles;
 import io.braid.cli.console.ExitCode;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,6 +152,30 @@ class AdminCommandsTest {
         assertThat(done("groups delete-offsets " + topic + " --topic " + topic + ":0" + via))
                 .isEqualTo("deleted " + topic + " partition=0 committed=3\n");
         assertThat(done("groups list --json --prefix " + topic + via)).endsWith(",\"lag\":0}\n");
+    }
+
+    @Test
+    void listOfNamesThatExceedsOneRequestIsHandledCompletely() {
+        List<String> names = IntStream.rangeClosed(0, Chunks.NAMES)
+                .mapToObj(number -> "many." + number)
+                .toList();
+        String words = String.join(" ", names);
+
+        assertThat(done("topics create " + words).lines())
+                .isEqualTo(names.stream().map(name -> "created " + name).toList());
+        assertThat(done("topics delete " + words).lines())
+                .isEqualTo(names.stream().map(name -> "deleted " + name).toList());
+        assertThat(done("topics list --prefix many.")).isEmpty();
+    }
+
+    @Test
+    void topicsThatAreTrimmedTogetherKeepTheirOwnOffsets() throws Exception {
+        createWithRecords("pair.a");
+        createWithRecords("pair.b");
+        done("topics trim pair.b --before 1");
+
+        assertThat(done("topics trim pair.b pair.a --before -2"))
+                .isEqualTo("trimmed pair.a partition=0 from=0 to=3\ntrimmed pair.b partition=0 from=1 to=3\n");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.braid.cli.connection;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,25 @@ public final class Chunks {
         return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
                 .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
                 .toList();
+    }
+
+    /** Groups consecutive chunks, so that each group has at most {@link #PARTITIONS} elements or only one chunk. */
+    public static <T> List<List<List<T>>> grouped(List<List<T>> chunks) {
+        List<List<List<T>>> groups = new ArrayList<>();
+        int size = 0;
+        for (List<T> chunk : chunks) {
+            size += chunk.size();
+            if (groups.isEmpty() || size > PARTITIONS) {
+                groups.add(new ArrayList<>());
+                size = chunk.size();
+            }
+            groups.get(groups.size() - 1).add(chunk);
+        }
+        return groups;
+    }
+
+    public static <T> List<T> joined(List<List<T>> group) {
+        return group.stream().flatMap(List::stream).toList();
     }
 
     /** Passes offsets to {@code some} in their order, for {@link #PARTITIONS} partitions at a time. */

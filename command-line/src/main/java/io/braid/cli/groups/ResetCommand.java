@@ -2,6 +2,7 @@ package io.braid.cli.groups;
 
 import io.braid.broker.operations.Estimate;
 import io.braid.broker.operations.ResetTally;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.console.CliException;
 import io.braid.cli.console.Confirmation;
@@ -211,7 +212,10 @@ public abstract class ResetCommand extends ClientCommand {
         } else if (topics.isEmpty()) {
             allOffsets(committed -> each.accept(new Chunk(List.copyOf(committed.keySet()), committed, Map.of())));
         } else {
-            selection.chunks(options).forEach(some -> each.accept(new Chunk(some, offsets(some), Map.of())));
+            for (List<List<TopicPartition>> group : Chunks.grouped(selection.chunks(options))) {
+                List<TopicPartition> some = Chunks.joined(group);
+                each.accept(new Chunk(some, offsets(some), Map.of()));
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.braid.cli.topics;
 
 import io.braid.broker.operations.Estimate;
+import io.braid.cli.connection.Chunks;
 import io.braid.cli.connection.ClientCommand;
 import io.braid.cli.connection.ClientOptions;
 import io.braid.cli.console.CliException;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -91,10 +93,10 @@ final class TopicsTrimCommand extends ClientCommand {
             if (!dryRun.isSet() && confirmation.isNeeded()) {
                 confirm(chunks);
             }
-            for (List<TopicPartition> chunk : chunks) {
-                trim(chunk);
+            forEachPlan(chunks, (chunk, plan) -> {
+                trim(chunk.get(0).topic(), plan);
                 progress.add(chunk.size());
-            }
+            });
         }
         if (errors > MAX_ERRORS) {
             console.error((errors - MAX_ERRORS) + " more partitions failed");
@@ -108,24 +110,29 @@ final class TopicsTrimCommand extends ClientCommand {
 
     /** Plans every chunk an extra time, so that memory use does not grow with the number of partitions. */
     private void confirm(List<List<TopicPartition>> chunks) {
-        long records = 0;
-        for (List<TopicPartition> chunk : chunks) {
-            Plan plan = plan(chunk);
-            for (Map.Entry<TopicPartition, Long> start : plan.starts.entrySet()) {
-                records += plan.offsets.getOrDefault(start.getKey().partition(), start.getValue()) - start.getValue();
-            }
-        }
-        if (records > 0) {
-            confirmation.require(console, Estimate.ofDeletion(records).text());
+        long[] records = {0};
+        forEachPlan(
+                chunks,
+                (chunk, plan) -> plan.starts.forEach((partition, start) ->
+                        records[0] += plan.offsets.getOrDefault(partition.partition(), start) - start));
+        if (records[0] > 0) {
+            confirmation.require(console, Estimate.ofDeletion(records[0]).text());
         } else if (hasFailed()) {
             throw CliException.failed("nothing was changed");
         }
         errors = 0;
     }
 
-    private Plan plan(List<TopicPartition> chunk) {
-        // The ends come first, so that records that arrive during the search by time are kept.
-        Map<TopicPartition, Long> ends = logs.of(chunk, OffsetLookup.LATEST, this::onFailure);
+    /** Looks up the ends of many topics together, because each lookup of a new topic renews the metadata of the others. */
+    private void forEachPlan(List<List<TopicPartition>> chunks, BiConsumer<List<TopicPartition>, Plan> each) {
+        for (List<List<TopicPartition>> group : Chunks.grouped(chunks)) {
+            // The ends come first, so that records that arrive during the search by time are kept.
+            Map<TopicPartition, Long> ends = logs.of(Chunks.joined(group), OffsetLookup.LATEST, this::onFailure);
+            group.forEach(chunk -> each.accept(chunk, plan(chunk, ends)));
+        }
+    }
+
+    private Plan plan(List<TopicPartition> chunk, Map<TopicPartition, Long> ends) {
         List<TopicPartition> existing = chunk.stream().filter(ends::containsKey).toList();
         if (existing.isEmpty() || !isAllowed(existing.get(0))) {
             return new Plan(Map.of(), Map.of());
@@ -153,9 +160,7 @@ final class TopicsTrimCommand extends ClientCommand {
         return new Plan(starts, plan);
     }
 
-    private void trim(List<TopicPartition> chunk) {
-        Plan plan = plan(chunk);
-        String topic = chunk.get(0).topic();
+    private void trim(String topic, Plan plan) {
         Map<Integer, Errors> failed = dryRun.isSet() ? Map.of() : deletion.delete(topic, plan.offsets);
         plan.offsets.forEach((number, offset) -> {
             TopicPartition partition = new TopicPartition(topic, number);
