@@ -125,10 +125,14 @@ final class ClientListeners implements Component {
                 gate::isOpen,
                 data.quotas(),
                 data.loads(),
+                table::handle,
                 data.appends(),
+                requests,
                 new ForwardedData(requests));
         writing = StreamWriting.of(node, gateway, requests, records);
         reader = new SharedReader(new ReaderServices(
+                records,
+                requests,
                 gateway,
                 node.metadata(),
                 node.authorizer(),

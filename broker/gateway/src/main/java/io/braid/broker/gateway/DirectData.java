@@ -10,12 +10,16 @@ import io.braid.broker.quota.QuotaAccounts;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysResponse;
+import io.braid.protocol.network.RequestHandler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -24,6 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Thread-safe.
  *
  * @param isOpen returns whether the node serves clients
+ * @param fetches this broker's handler of Fetch
  */
 public record DirectData(
         int brokerId,
@@ -31,7 +36,9 @@ public record DirectData(
         BooleanSupplier isOpen,
         QuotaAccounts quotas,
         KeyLoads loads,
+        RequestHandler fetches,
         Appends appends,
+        InternalRequests requests,
         DataService forwarded)
         implements DataService {
     @Override
@@ -42,6 +49,33 @@ public record DirectData(
                         && !quotas.limitsReads(from.caller())
                 ? loads.load(from, request)
                 : forwarded.load(from, request);
+    }
+
+    @Override
+    public CompletableFuture<FetchResponseData> fetch(Sender from, FetchRequestData request) {
+        if (!isOpen.getAsBoolean() || quotas.limitsReads(from.caller()) || !leadsAll(request)) {
+            return forwarded.fetch(from, request);
+        }
+        // After a retriable error, the gateway finds the new leader.
+        return requests.send(fetches, from, request, FETCH_VERSION, 0).thenCompose(reply -> {
+            FetchResponseData response = (FetchResponseData) reply.body();
+            if (response.responses().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .noneMatch(partition ->
+                            Errors.forCode(partition.errorCode()).exception() instanceof RetriableException)) {
+                return CompletableFuture.completedFuture(response);
+            }
+            response.responses().forEach(topic -> topic.partitions().forEach(SplitSession::release));
+            return forwarded.fetch(from, request);
+        });
+    }
+
+    private boolean leadsAll(FetchRequestData request) {
+        ClusterMap map = map();
+        return request.topics().stream()
+                .allMatch(topic -> map.image().isTopicInMemory(topic.topicId())
+                        && topic.partitions().stream()
+                                .allMatch(one -> map.leader("", topic.topicId(), one.partition()) == brokerId));
     }
 
     @Override

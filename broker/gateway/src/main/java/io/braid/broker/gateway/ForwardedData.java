@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -28,7 +30,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Sends each call to its leader through the gateway, as a ReadKeys or Produce request. Thread-safe. */
+/** Sends each call to its leader through the gateway, as a ReadKeys, Fetch or Produce request. Thread-safe. */
 public final class ForwardedData implements DataService {
     private static final int PRODUCE_VERSION = 13;
     private static final short ACKS_ALL = -1;
@@ -42,6 +44,11 @@ public final class ForwardedData implements DataService {
     @Override
     public CompletableFuture<ReadKeysResponse> load(Sender from, ReadKeysRequest request) {
         return send(from, request, KeyApis.VERSION, 0, ReadKeysResponse.class);
+    }
+
+    @Override
+    public CompletableFuture<FetchResponseData> fetch(Sender from, FetchRequestData request) {
+        return send(from, request, FETCH_VERSION, 0, FetchResponseData.class);
     }
 
     @Override

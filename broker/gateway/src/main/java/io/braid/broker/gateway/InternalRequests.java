@@ -15,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 public final class InternalRequests {
     public static final int TIMEOUT_MS = 30_000;
 
-    /** The ids avoid those of real connections, of the HTTP API and of the shared reader. */
+    /** The ids avoid those of real connections and of the HTTP API. */
     private final AtomicLong connectionIds = new AtomicLong(2L << 48);
 
     private final RequestHandler gateway;
@@ -33,13 +33,32 @@ public final class InternalRequests {
     }
 
     public CompletableFuture<Reply> send(RequestHandler to, Sender from, ApiMessage body, int version, int sizeBytes) {
+        ConnectionState connection = connect(from);
+        return start(to, connection, from.caller(), body, version, sizeBytes)
+                .whenCompleteAsync((response, failure) -> connection.markClosed(), from.loop());
+    }
+
+    /** Sends a request without records on a connection that outlasts it. Must be called on the connection's loop. */
+    public CompletableFuture<Reply> send(
+            RequestHandler to, ConnectionState connection, Caller caller, ApiMessage body, int version) {
+        // The receiver may close the connection, which the handler still uses during its reply.
+        return start(to, connection, caller, body, version, 0)
+                .whenCompleteAsync((response, failure) -> {}, connection.eventLoop());
+    }
+
+    /** Returns a connection, which the sender must mark as closed. */
+    public ConnectionState connect(Sender from) {
         Caller caller = from.caller();
-        ConnectionState connection = new ConnectionState(
+        return new ConnectionState(
                 connectionIds.incrementAndGet(),
                 caller.listener(),
                 caller.remoteAddress(),
                 caller.principal(),
                 from.loop());
+    }
+
+    private static CompletableFuture<Reply> start(
+            RequestHandler to, ConnectionState connection, Caller caller, ApiMessage body, int version, int sizeBytes) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         try {
             to.handle(new RequestContext(
@@ -47,7 +66,7 @@ public final class InternalRequests {
         } catch (RuntimeException e) {
             reply.completeExceptionally(e);
         }
-        return reply.whenCompleteAsync((response, failure) -> connection.markClosed(), from.loop());
+        return reply;
     }
 
     private record Sink(CompletableFuture<Reply> future) implements ReplySink {

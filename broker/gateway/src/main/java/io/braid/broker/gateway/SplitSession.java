@@ -354,7 +354,7 @@ final class SplitSession {
                 .setRecords(FetchedRecords.EMPTY);
     }
 
-    private static void release(PartitionData partition) {
+    static void release(PartitionData partition) {
         if (partition.records() instanceof FetchedRecords records) {
             records.release();
         }

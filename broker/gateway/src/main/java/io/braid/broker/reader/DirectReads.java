@@ -18,6 +18,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Fetches existing records for one reader. Owned by the event loop, where its futures complete. */
@@ -71,7 +72,6 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
                             ? nearest(connection, offsets, new ArrayList<>())
                             : fetch(connection, offsets, maxBytes))
                     .handle((pages, failure) -> {
-                        connection.close();
                         Throwable cause = failure == null ? null : Errors.maybeUnwrapException(failure);
                         if (cause != null
                                 && (!(cause instanceof RetriableException)
@@ -88,10 +88,12 @@ record DirectReads(SharedReader reader, Caller caller, EventExecutor loop, Topic
             ReaderConnection connection, Map<Integer, Position> offsets, int maxBytes) {
         FetchRequestData request = new FetchRequestData().setMaxBytes(maxBytes).setSessionEpoch(NO_SESSION_EPOCH);
         int share = Math.max(MIN_PARTITION_BYTES, maxBytes / offsets.size());
+        FetchTopic wanted = new FetchTopic().setTopicId(topic.id());
         offsets.forEach((partition, offset) ->
-                ReaderConnection.add(request, new PartitionId(topic.id(), partition), offset, share));
+                wanted.partitions().add(ReaderConnection.entry(new PartitionId(topic.id(), partition), offset, share)));
+        request.topics().add(wanted);
         return connection
-                .fetch(request, ReaderConnection.ANY_BROKER)
+                .fetch(request)
                 .thenCompose(response -> connection.decode(response, id -> offsets.get(id.partition()), maxBytes))
                 .thenCompose(results -> {
                     List<Page> pages = new ArrayList<>(results.size());

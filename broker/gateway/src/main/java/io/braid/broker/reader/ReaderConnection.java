@@ -1,12 +1,14 @@
 package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
+import io.braid.broker.data.DataService;
+import io.braid.broker.data.Sender;
+import io.braid.broker.gateway.InternalRequests;
 import io.braid.broker.operations.RequestSender;
 import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.network.ConnectionState;
-import io.braid.protocol.network.ReplySink;
-import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.network.RequestHandler;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -27,12 +29,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A user's internal connection to the gateway, for {@code read_committed} fetches. Owned by its event loop, where its futures complete. */
+/** Sends and decodes a user's fetches. Owned by its event loop, where its futures complete. */
 final class ReaderConnection implements RequestSender {
-    static final int ANY_BROKER = -1;
-
     private static final Logger LOG = LoggerFactory.getLogger(ReaderConnection.class);
-    private static final short FETCH_VERSION = 13;
     /** Exceeds the time for which a leader waits for records or for a download. */
     private static final long TIMEOUT_MS = 8_000;
     /** The factor by which decoded records may exceed the size limit of their fetch. */
@@ -55,24 +54,14 @@ final class ReaderConnection implements RequestSender {
 
     private final ReaderServices services;
     private final ConcurrencyLimiter decodings;
-    private final Caller caller;
-    private final EventExecutor loop;
-    private final ConnectionState state;
+    private final Sender sender;
+    private ConnectionState state; // null without a fetch session
     private int throttleMs;
 
-    ReaderConnection(
-            ReaderServices services, ConcurrencyLimiter decodings, long id, Caller caller, EventExecutor loop) {
+    ReaderConnection(ReaderServices services, ConcurrencyLimiter decodings, Caller caller, EventExecutor loop) {
         this.decodings = decodings;
         this.services = services;
-        this.caller = caller;
-        this.loop = loop;
-        this.state = new ConnectionState(id, caller.listener(), caller.remoteAddress(), caller.principal(), loop);
-    }
-
-    /** Adds a partition to a request. */
-    static void add(FetchRequestData request, PartitionId id, Position from, int maxBytes) {
-        request.topics()
-                .add(new FetchTopic().setTopicId(id.topicId()).setPartitions(List.of(entry(id, from, maxBytes))));
+        this.sender = new Sender(caller, loop, pauseMs -> throttleMs = pauseMs, () -> false);
     }
 
     static FetchPartition entry(PartitionId id, Position from, int maxBytes) {
@@ -83,30 +72,51 @@ final class ReaderConnection implements RequestSender {
                 .setPartitionMaxBytes(maxBytes);
     }
 
-    /** Fetches records, which the caller must pass to {@link #decode}. */
-    CompletableFuture<FetchResponseData> fetch(FetchRequestData request, int broker) {
-        return send(request.setIsolationLevel(IsolationLevel.READ_COMMITTED.id()), FETCH_VERSION, broker)
-                .thenApply(FetchResponseData.class::cast);
+    /** Fetches records from their leaders. The caller must pass them to {@link #decode}. */
+    CompletableFuture<FetchResponseData> fetch(FetchRequestData request) {
+        return timed(services.data().fetch(sender, committed(request)));
+    }
+
+    /** Like {@link #fetch}, in a fetch session with one broker. */
+    CompletableFuture<FetchResponseData> fetchInSession(FetchRequestData request, int broker) {
+        state = state == null ? services.requests().connect(sender) : state;
+        RequestHandler leader = context -> services.gateway().forward(context, broker);
+        return timed(services.requests()
+                .send(leader, state, sender.caller(), committed(request), DataService.FETCH_VERSION)
+                .thenApply(reply -> (FetchResponseData) bodyOf(reply)));
     }
 
     @Override
     public CompletableFuture<ApiMessage> exchange(ApiMessage request, int version) {
-        return send(request, (short) version, ANY_BROKER);
+        return timed(services.requests().send(sender, request, version, 0).thenApply(this::bodyOf));
     }
 
-    private CompletableFuture<ApiMessage> send(ApiMessage request, short version, int broker) {
-        Pending pending = new Pending();
-        RequestContext context =
-                new RequestContext(state, request.apiKey(), version, caller.clientId(), request, 0, pending);
-        context.confined(() -> {
-                    if (broker == ANY_BROKER) {
-                        services.gateway().handle(context);
-                    } else {
-                        services.gateway().forward(context, broker);
-                    }
-                })
-                .run();
-        return pending.future;
+    private static FetchRequestData committed(FetchRequestData request) {
+        return request.setIsolationLevel(IsolationLevel.READ_COMMITTED.id());
+    }
+
+    private ApiMessage bodyOf(InternalRequests.Reply reply) {
+        throttleMs = reply.throttleMs();
+        return reply.body();
+    }
+
+    /** Fails with a retriable error if a response is late or lost. */
+    private <T> CompletableFuture<T> timed(CompletableFuture<T> sent) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Future<?> timer = sender.loop()
+                .schedule(
+                        () -> result.completeExceptionally(Errors.REQUEST_TIMED_OUT.exception()),
+                        TIMEOUT_MS,
+                        TimeUnit.MILLISECONDS);
+        var unused = sent.whenComplete((response, failure) -> {
+            timer.cancel(false);
+            if (failure != null) {
+                result.completeExceptionally(new NetworkException(failure));
+            } else if (!result.complete(response) && response instanceof FetchResponseData fetched) {
+                Fetched.release(fetched);
+            }
+        });
+        return result;
     }
 
     /**
@@ -139,15 +149,15 @@ final class ReaderConnection implements RequestSender {
     private CompletableFuture<List<Result>> inTurn(Supplier<List<Result>> decoding) {
         CompletableFuture<List<Result>> results = new CompletableFuture<>();
         var unused = decodings.submit(
-                caller.principal(),
+                sender.caller().principal(),
                 () -> CompletableFuture.completedFuture(decoding)
                         .thenApplyAsync(Supplier::get, services.workers())
                         .handleAsync(
                                 (all, failure) -> failure == null
                                         ? results.complete(all)
                                         : results.completeExceptionally(failure),
-                                loop)
-                        .thenRunAsync(() -> {}, loop));
+                                sender.loop())
+                        .thenRunAsync(() -> {}, sender.loop()));
         return results;
     }
 
@@ -190,41 +200,10 @@ final class ReaderConnection implements RequestSender {
         return throttleMs;
     }
 
+    /** Ends the fetch session. */
     void close() {
-        state.markClosed();
-    }
-
-    private final class Pending implements ReplySink {
-        final CompletableFuture<ApiMessage> future = new CompletableFuture<>();
-        private final Future<?> timer = loop.schedule(
-                () -> future.completeExceptionally(Errors.REQUEST_TIMED_OUT.exception()),
-                TIMEOUT_MS,
-                TimeUnit.MILLISECONDS);
-
-        @Override
-        public void reply(RequestContext request, ApiMessage response) {
-            finish(() -> {
-                throttleMs = request.muteMs();
-                if (!future.complete(response) && response instanceof FetchResponseData fetched) {
-                    Fetched.release(fetched);
-                }
-            });
-        }
-
-        @Override
-        public void replyNothing(RequestContext request) {
-            close(request, "the leader sent no response");
-        }
-
-        @Override
-        public void close(RequestContext request, String reason) {
-            finish(() -> future.completeExceptionally(Errors.NETWORK_EXCEPTION.exception(reason)));
-        }
-
-        /** Uses a separate task, because the receiver may close the connection while the handler still uses it. */
-        private void finish(Runnable completion) {
-            timer.cancel(false);
-            SharedReader.post(loop, completion);
+        if (state != null) {
+            state.markClosed();
         }
     }
 }

@@ -2,7 +2,9 @@ package io.braid.broker.reader;
 
 import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
+import io.braid.broker.data.DataService;
 import io.braid.broker.gateway.Gateway;
+import io.braid.broker.gateway.InternalRequests;
 import io.braid.broker.handler.MetadataSource;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.protocol.network.SharedBudget;
@@ -17,6 +19,8 @@ import java.util.function.Function;
  * @param workers reads files and decompresses batches
  */
 public record ReaderServices(
+        DataService data,
+        InternalRequests requests,
         Gateway gateway,
         MetadataSource metadata,
         Authorizer authorizer,

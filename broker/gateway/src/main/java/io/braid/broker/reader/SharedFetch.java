@@ -186,7 +186,7 @@ final class SharedFetch {
             }
             waiting = true;
             var unused = connection
-                    .fetch(nextRequest(), leader)
+                    .fetchInSession(nextRequest(), leader)
                     .thenCompose(this::onResponse)
                     .thenAccept(this::publish)
                     .whenComplete((done, failure) -> {

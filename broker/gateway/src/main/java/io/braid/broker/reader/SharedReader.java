@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +40,6 @@ public final class SharedReader implements AutoCloseable {
     private static final long DECODING_BYTES = 4L * Fetched.MAX_BYTES;
 
     private static final long MAX_QUEUED_BYTES = 32 << 20;
-    /** Avoids the ids of real connections and of the other internal clients. */
-    private static final long FIRST_CONNECTION_ID = 3L << 48;
 
     private static final InetSocketAddress ANY_HOST =
             new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("0.0.0.0"), 0);
@@ -50,7 +47,7 @@ public final class SharedReader implements AutoCloseable {
     private final ReaderServices services;
     private final SharedBudget queues;
     private final FutureTopics futureTopics;
-    private final AtomicLong connectionIds = new AtomicLong(FIRST_CONNECTION_ID);
+
     private final Map<EventExecutor, ConcurrencyLimiter> turns = new ConcurrentHashMap<>();
     private final ConcurrencyLimiter decodings =
             new ConcurrencyLimiter((int) (MemoryShare.DECODED_PAGES.bytes() / DECODING_BYTES));
@@ -130,7 +127,7 @@ public final class SharedReader implements AutoCloseable {
     }
 
     ReaderConnection connect(Caller caller, EventExecutor loop) {
-        return new ReaderConnection(services, decodings, connectionIds.incrementAndGet(), caller, loop);
+        return new ReaderConnection(services, decodings, caller, loop);
     }
 
     ConcurrencyLimiter turns(EventExecutor loop) {

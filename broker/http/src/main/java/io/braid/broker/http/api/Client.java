@@ -34,6 +34,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -158,20 +159,29 @@ public final class Client implements RequestSender, AutoCloseable {
                 .orElse(response);
     }
 
+    /** Calls {@link DataService#fetch} on the event loop, and charges the holder of a token. */
+    public CompletableFuture<FetchResponseData> fetch(FetchRequestData request) {
+        return data.fetch(sender(), request).handle((response, failure) -> {
+            if (failure != null) {
+                throw Dispatcher.errorOf(failure);
+            }
+            holder.ifPresent(quotas -> quotas.onResponse(response));
+            if (connection.closed()) {
+                Fetched.release(response);
+                throw HttpError.of(Errors.REQUEST_TIMED_OUT);
+            }
+            return response;
+        });
+    }
+
     /** Sends a request to the responsible leader or coordinator. The future completes on this client's executor. */
     @Override
     public CompletableFuture<ApiMessage> exchange(ApiMessage request, int version) {
-        return request(request, version, ApiMessage.class);
-    }
-
-    /** Saves the default's extra stage, because fetches also take this path. */
-    @Override
-    public <R extends ApiMessage> CompletableFuture<R> request(ApiMessage request, int version, Class<R> type) {
-        return request(OptionalInt.empty(), request, version, type);
+        return request(OptionalInt.empty(), request, version);
     }
 
     public RequestSender broker(int id) {
-        return (request, version) -> request(OptionalInt.of(id), request, version, ApiMessage.class);
+        return (request, version) -> request(OptionalInt.of(id), request, version);
     }
 
     /** Runs an operation on every running broker. Returns the results by broker id, and omits brokers that fail. */
@@ -184,12 +194,11 @@ public final class Client implements RequestSender, AutoCloseable {
                 .handle((done, failure) -> results);
     }
 
-    private <R extends ApiMessage> CompletableFuture<R> request(
-            OptionalInt broker, ApiMessage request, int version, Class<R> type) {
+    private CompletableFuture<ApiMessage> request(OptionalInt broker, ApiMessage request, int version) {
         Pending pending = new Pending();
         RequestContext context = context(request, version, pending);
         connection.eventLoop().execute(() -> pending.submit(context, broker));
-        return pending.future.thenApplyAsync(type::cast, threads);
+        return pending.future.thenApplyAsync(Function.identity(), threads);
     }
 
     /** Returns the event loop of the HTTP connection. */
@@ -285,7 +294,6 @@ public final class Client implements RequestSender, AutoCloseable {
             // The sender of a share fetch always needs the response, to unlock its records.
             boolean unwanted = connection.closed() && !(response instanceof ShareFetchResponseData);
             if (unwanted || !future.complete(response)) {
-                release(response);
                 // The sender may hold a turn that others wait for.
                 future.completeExceptionally(HttpError.of(Errors.REQUEST_TIMED_OUT));
             }
@@ -310,12 +318,6 @@ public final class Client implements RequestSender, AutoCloseable {
         @Override
         public void close(RequestContext request, String reason) {
             future.completeExceptionally(HttpError.of(Errors.BROKER_NOT_AVAILABLE, reason));
-        }
-    }
-
-    private static void release(ApiMessage response) {
-        if (response instanceof FetchResponseData fetched) {
-            Fetched.release(fetched);
         }
     }
 }

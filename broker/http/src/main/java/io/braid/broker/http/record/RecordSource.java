@@ -33,7 +33,6 @@ public record RecordSource(Client client, TopicImage topic) {
     public static final long LATEST = -1;
     public static final long EARLIEST = -2;
 
-    private static final int FETCH_VERSION = 13;
     private static final int NO_SESSION_EPOCH = -1;
     private static final int MIN_PARTITION_BYTES = 16 << 10;
     private static final int PEEK_BYTES = 4 << 10;
@@ -231,18 +230,15 @@ public record RecordSource(Client client, TopicImage topic) {
 
     /** Fetches once without waiting. Continues on the event loop only if the records are cheap to decode. */
     <T> CompletableFuture<T> fetchOnLoop(Map<Integer, Long> positions, int maxBytes, Function<List<Fetched>, T> then) {
-        return client.requestOnLoop(request(positions, maxBytes, 0), FETCH_VERSION)
-                .thenCompose(message -> {
-                    FetchResponseData response = (FetchResponseData) message;
-                    return Fetched.isCheap(response)
-                            ? CompletableFuture.completedFuture(then.apply(copy(response)))
-                            : CompletableFuture.supplyAsync(() -> then.apply(copy(response)), client.executor());
-                });
+        return client.fetch(request(positions, maxBytes, 0))
+                .thenCompose(response -> Fetched.isCheap(response)
+                        ? CompletableFuture.completedFuture(then.apply(copy(response)))
+                        : CompletableFuture.supplyAsync(() -> then.apply(copy(response)), client.executor()));
     }
 
     private CompletableFuture<List<Fetched>> fetchOnce(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
-        return client.request(request(positions, maxBytes, maxWaitMs), FETCH_VERSION, FetchResponseData.class)
-                .thenApply(RecordSource::copy);
+        FetchRequestData request = request(positions, maxBytes, maxWaitMs);
+        return client.onLoop(() -> client.fetch(request)).thenApplyAsync(RecordSource::copy, client.executor());
     }
 
     private FetchRequestData request(Map<Integer, Long> positions, int maxBytes, int maxWaitMs) {
