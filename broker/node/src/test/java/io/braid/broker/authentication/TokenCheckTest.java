@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.braid.broker.config.ListenerConfig;
 import io.braid.broker.config.NodeConfig;
+import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestKeyServer;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.runtime.NodeRuntime;
@@ -18,6 +19,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +67,58 @@ class TokenCheckTest {
     void tokenThatIsLimitedToSomeKeysOpensNoKafkaConnection() throws Exception {
         String token = signer.make("robot", "braid", 10, ",\"braid\":{\"keyPrefix\":\"ann:\"}");
         assertRejected(token, "robot", "limits the token to stream.listener");
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.SHARED,
+            of = "Stream listener: new tokens of an identity provider that wait for their check",
+            value = IdentityProvider.MAX_QUEUED,
+            unit = "tokens",
+            error = "HTTP 503")
+    void furtherTokenIsRejectedUntilTheWaitingChecksHaveRun() throws Exception {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        NodeConfig config = NodeConfig.parse(settings);
+        List<CompletableFuture<?>> waiting = new ArrayList<>();
+        try (IdentityProvider provider = new IdentityProvider(
+                pausingChecksUntil(resumed),
+                ListenerConfig.of(config.values(), config.listeners().clients().get(0)))) {
+            try {
+                for (int i = 0; i <= IdentityProvider.MAX_QUEUED; i++) { // the thread holds the first
+                    waiting.add(provider.verify("malformed"));
+                }
+                assertThat(waiting).noneMatch(CompletableFuture::isDone);
+                assertThatThrownBy(
+                                () -> provider.verify(signer.make("braid", 10)).get())
+                        .hasCauseInstanceOf(RejectedExecutionException.class);
+            } finally {
+                resumed.complete(null);
+            }
+
+            assertThatThrownBy(waiting.get(waiting.size() - 1)::get)
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
+            assertThat(provider.verify(signer.make("braid", 100)).get().user()).isEqualTo("robot");
+        }
+    }
+
+    private static NodeRuntime pausingChecksUntil(CompletableFuture<Void> resumed) {
+        NodeRuntime real = NodeRuntime.SYSTEM;
+        ThreadFactory threads = task -> real.threads().newThread(() -> {
+            if (Thread.currentThread().getName().startsWith("braid-token-checks")) {
+                resumed.join();
+            }
+            task.run();
+        });
+        return new NodeRuntime(
+                real.clock(),
+                real.random(),
+                real.fastRandom(),
+                real.timers(),
+                threads,
+                real.loopThreads(),
+                real.transport(),
+                real.steady(),
+                real.names());
     }
 
     @Test

@@ -23,7 +23,7 @@ public final class IdentityProvider implements AutoCloseable {
     /** The claim that limits a token to some topics, keys and operations. Only HTTP can enforce it. */
     public static final String SCOPE_CLAIM = "braid";
 
-    private static final int MAX_QUEUED = 4096;
+    static final int MAX_QUEUED = 4096;
 
     private final TokenValidator validator;
     private final ExecutorService thread;

@@ -12,6 +12,8 @@ public record Permission(Operation operation, Target target) {
         FILTERED_TOPIC,
         /** The path variable {@code topic}, and all keys that start with the parameter {@code prefix}. */
         KEY_RANGE,
+        /** The path variable {@code topic}, and the keys in the body, which the route passes to {@link Client#requireScope}. */
+        TOPIC_AND_KEYS,
         /** The path of a Durable Stream. */
         STREAM,
         /** The path variable {@code group}. */
@@ -27,6 +29,8 @@ public record Permission(Operation operation, Target target) {
     public static final Permission READ_TOPIC = new Permission(Operation.READ, Target.TOPIC);
     public static final Permission READ_FILTERED_TOPIC = new Permission(Operation.READ, Target.FILTERED_TOPIC);
     public static final Permission LIST_KEYS = new Permission(Operation.READ, Target.KEY_RANGE);
+    public static final Permission READ_KEYS = new Permission(Operation.READ, Target.TOPIC_AND_KEYS);
+    public static final Permission WRITE_KEYS = new Permission(Operation.WRITE, Target.TOPIC_AND_KEYS);
     public static final Permission WRITE_TOPIC = new Permission(Operation.WRITE, Target.TOPIC);
     public static final Permission APPEND = new Permission(Operation.WRITE, Target.KEYS_IN_BODY);
     public static final Permission RECEIVE = new Permission(Operation.READ, Target.GROUP_AND_TOPIC);

@@ -77,7 +77,7 @@ public record Route(
     /** Returns whether the route uses POST to read records. */
     boolean readsByPost() {
         return method.equals("POST")
-                && permission.filter(Permission.READ_TOPIC::equals).isPresent();
+                && permission.filter(Permission.READ_KEYS::equals).isPresent();
     }
 
     /** Returns whether a path belongs to the Durable Streams protocol, which has its own rules for bodies, queries and preconditions. */

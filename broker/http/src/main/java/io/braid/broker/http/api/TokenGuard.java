@@ -60,6 +60,11 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
             case TOPIC, STREAM -> require(scope, operation, topic, call.key());
             case FILTERED_TOPIC -> require(scope, operation, topic, filterKey(call));
             case KEY_RANGE -> requireRange(scope, topic, call.query().text("prefix", ""));
+            case TOPIC_AND_KEYS -> {
+                requireOperation(scope, operation);
+                requireTopic(scope, topic);
+                call.client().limitTo(scope);
+            }
             case GROUP -> requireGroup(scope, call);
             case KEYS_IN_BODY -> {
                 checkParameters(scope, call.query());
@@ -135,13 +140,17 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
 
     /** @param key the only key that the request can reach, or empty if it can reach all */
     static void require(TokenScope scope, Operation operation, String topic, Optional<byte[]> key) {
-        if (!scope.operations().contains(operation)) {
-            throw denied("the operation " + operation);
-        }
+        requireOperation(scope, operation);
         requireTopic(scope, topic);
         if (scope.limitsKeys() && key.filter(scope::namesKey).isEmpty()) {
             throw denied(
                     key.isPresent() ? "this key" : "all keys of the topic; use /keys/KEY, or read /records?key=KEY");
+        }
+    }
+
+    private static void requireOperation(TokenScope scope, Operation operation) {
+        if (!scope.operations().contains(operation)) {
+            throw denied("the operation " + operation);
         }
     }
 

@@ -8,6 +8,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
+import io.braid.broker.token.TokenScope.Operation;
 import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.controller.MetadataVersion;
@@ -68,7 +69,7 @@ record KeyRoutes(
                         .needs(Permission.WRITE_TOPIC)
                         .withIdempotency(),
                 new Route("POST", TOPIC + "/keys", RecordEncoder.PARAMETERS, this::append, query -> true)
-                        .needs(Permission.WRITE_TOPIC)
+                        .needs(Permission.WRITE_KEYS)
                         .withIdempotency(),
                 new AppendRoute(cluster, schemas, bodies, writer).route());
     }
@@ -125,7 +126,10 @@ record KeyRoutes(
     private CompletableFuture<List<byte[]>> parse(
             Call call, BiFunction<InputStream, RecordEncoder, List<byte[]>> parser) {
         cluster.authorize(call, AclOperation.READ, call.path("topic"));
-        return bodies.parse(call, parser, key -> key.length);
+        return bodies.parse(call, parser, key -> key.length).thenApply(keys -> {
+            keys.forEach(key -> call.client().requireScope(Operation.READ, call.path("topic"), key));
+            return keys;
+        });
     }
 
     private KeyReading reading(Call call, TopicImage topic) {
@@ -185,6 +189,7 @@ record KeyRoutes(
         if (key == null) {
             throw HttpError.invalid("key is missing; give each record a key, or put the key in the path");
         }
+        call.client().requireScope(Operation.WRITE, call.path("topic"), key);
         List<NewRecord> records = new ArrayList<>(given.size());
         for (NewRecord one : given) {
             byte[] own = keyOf(one);

@@ -143,6 +143,39 @@ class IdentityProviderTest {
                 .isEqualTo("INSUFFICIENT_SCOPE");
     }
 
+    /** The key is KEY. A route that can reach other keys rejects the token for any key. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    /v1/topics/orders/keys/KEY        |                                                                       | true
+    /v1/topics/orders/records?key=KEY |                                                                       | true
+    /v1/topics/orders/history         | {'key':'KEY'}                                                         | true
+    /v1/topics/orders/latest          | {'keys':['bob:0','KEY']}                                              | true
+    /v1/topics/orders/keys/KEY        | {'value':1}                                                           | true
+    /v1/topics/orders/keys            | {'key':'KEY','value':1}                                               | true
+    /v1/append                        | {'appends':[{'topic':'orders','key':'KEY','records':[{'value':1}]}]} | true
+    /v1/topics/orders/records         |                                                                       | false
+    /v1/topics/orders/records/0/0     |                                                                       | false
+    /v1/topics/orders/records         | {'key':'KEY','value':1}                                               | false
+    /v1/stream/orders                 |                                                                       | false
+    /v1/stream/orders                 | {'value':1}                                                           | false
+    /v1/queues/workers/receive        | {'topic':'orders'}                                                    | false
+    """)
+    void everyRouteKeepsATokenWithinItsPrefix(String path, String body, boolean byKey) throws Exception {
+        String token = token(
+                rsa,
+                "{'braid':{'topics':['orders'],'operations':['read','write'],'groups':['workers'],'keyPrefix':'bob:'}}");
+        for (String key : List.of("bob:1", "ann:1")) {
+            TestHttpClient.Reply reply = http.send(
+                    body == null ? "GET" : "POST",
+                    path.replace("KEY", key),
+                    body == null ? "" : body.replace("KEY", key),
+                    "authorization",
+                    "Bearer " + token);
+
+            assertThat(reply.status()).as(reply.text()).isEqualTo(byKey && key.equals("bob:1") ? 200 : 403);
+        }
+    }
+
     @Test
     void tokenForAPrefixFollowsAKeyFromItsHistory() throws Exception {
         String token = token(rsa, ANN);
