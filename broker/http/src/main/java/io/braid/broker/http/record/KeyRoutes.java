@@ -62,9 +62,9 @@ record KeyRoutes(
                         .needs(Permission.READ_TOPIC),
                 new Route("GET", TOPIC + "/keys/{key}", history, this::historyOfPath, query -> true)
                         .needs(Permission.READ_TOPIC),
-                new Route("POST", TOPIC + "/history", history, this::historyOfBody).needs(Permission.READ_TOPIC),
+                new Route("POST", TOPIC + "/history", history, this::historyOfBody).needs(Permission.READ_KEYS),
                 new Route("POST", TOPIC + "/latest", displayAnd("keySchema", "keyMessage"), this::latest)
-                        .needs(Permission.READ_TOPIC),
+                        .needs(Permission.READ_KEYS),
                 new Route("POST", TOPIC + "/keys/{key}", RecordEncoder.PARAMETERS, this::append, query -> true)
                         .needs(Permission.WRITE_TOPIC)
                         .withIdempotency(),

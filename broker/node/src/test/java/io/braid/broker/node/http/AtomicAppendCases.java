@@ -303,6 +303,11 @@ abstract class AtomicAppendCases extends KeyCases {
         assertThat(history(t, "a")).containsExactly("2");
         assertThat(load("typed", "a").at("/records/0/decodedValue/content").asInt())
                 .isEqualTo(3);
+
+        // This schema would make the key filters of the other tests scan.
+        assertThat(http.send("DELETE", "/v1/topics/typed", "").status()).isEqualTo(204);
+        ok(http.send("DELETE", "/subjects/typed-value", ""));
+        ok(http.send("DELETE", "/subjects/typed-value?permanent=true", ""));
     }
 
     @Test

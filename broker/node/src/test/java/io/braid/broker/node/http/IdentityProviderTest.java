@@ -148,12 +148,15 @@ class IdentityProviderTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
     /v1/topics/orders/keys/KEY        |                                                                       | true
     /v1/topics/orders/records?key=KEY |                                                                       | true
+    /v1/topics/orders/keys?prefix=KEY |                                                                       | true
     /v1/topics/orders/history         | {'key':'KEY'}                                                         | true
     /v1/topics/orders/latest          | {'keys':['bob:0','KEY']}                                              | true
     /v1/topics/orders/keys/KEY        | {'value':1}                                                           | true
     /v1/topics/orders/keys            | {'key':'KEY','value':1}                                               | true
     /v1/append                        | {'appends':[{'topic':'orders','key':'KEY','records':[{'value':1}]}]} | true
     /v1/topics/orders/records         |                                                                       | false
+    /v1/topics/orders/keys            |                                                                       | false
+    /v1/topics/orders/headers/h/KEY   |                                                                       | false
     /v1/topics/orders/records/0/0     |                                                                       | false
     /v1/topics/orders/records         | {'key':'KEY','value':1}                                               | false
     /v1/stream/orders                 |                                                                       | false
