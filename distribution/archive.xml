@@ -37,6 +37,9 @@
         <include>LICENSE*</include>
         <include>NOTICE*</include>
         <include>docs/**</include>
+        <include>clients/*/src/**</include>
+        <include>clients/*/*.json</include>
+        <include>clients/*/*.toml</include>
         <include>deploy/**</include>
         <include>Dockerfile</include>
         <include>.dockerignore</include>
@@ -48,6 +51,7 @@
       </includes>
       <excludes>
         <exclude>**/target/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
         <exclude>**/*.sh</exclude>
         <exclude>deploy/docker/*</exclude>
       </excludes>

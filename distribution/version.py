@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints, sets or checks Braid's version in the poms, the manual and the deployment files.
+"""Prints, sets or checks Braid's version in the poms, the clients' packages, the manual and the deployment files.
 
 Only artifact names, Maven coordinates and image tags are matched. Prose such as "release 0.1.0" describes history and stays unchanged.
 """
@@ -19,6 +19,8 @@ LOCATIONS = [
     (["*.md", "deploy", "docker-compose*.yml"], r"\bbraid(?:-[a-z]+)*[-:]"),
     (["deploy"], r'app\.kubernetes\.io/version: "?'),
     (["deploy/*Chart.yaml"], r'^(?:version|appVersion): "?'),
+    (["clients/python/pyproject.toml"], r'^version = "'),
+    (["clients/typescript/package*.json"], r'"name": "braid-client",\s*"version": "'),
 ]
 
 
@@ -27,7 +29,12 @@ def locations():
     for pathspecs, prefix in LOCATIONS:
         for name in subprocess.check_output(["git", "ls-files", "--", *pathspecs], cwd=ROOT, text=True).splitlines():
             if (ROOT / name).is_file():
-                yield ROOT / name, re.compile(f"({prefix})({VERSION})", re.MULTILINE)
+                yield ROOT / name, re.compile(rf"({prefix})({VERSION}(?:\.dev0)?)", re.MULTILINE)
+
+
+def spelled_for(path, version):
+    """Python's version numbers have no snapshots."""
+    return version.replace("-SNAPSHOT", ".dev0") if path.name == "pyproject.toml" else version
 
 
 def replace(path, pattern, value):
@@ -41,7 +48,7 @@ def mismatches(version):
     for path, pattern in locations():
         text = path.read_text("utf-8")
         for match in pattern.finditer(text):
-            if match[2] != version:
+            if match[2] != spelled_for(path, version):
                 line = text.count("\n", 0, match.end()) + 1
                 yield f"{path.relative_to(ROOT)}:{line}: the version is {match[2]}, not {version}; run distribution/version.py {version}"
 
@@ -59,7 +66,7 @@ def main():
         sys.exit("\n".join(mismatches(version)) or 0)
     if args.version:
         for path, pattern in locations():
-            replace(path, pattern, version)
+            replace(path, pattern, spelled_for(path, version))
     if version != current:
         today = datetime.datetime.now(datetime.UTC).date()
         replace(ROOT / "pom.xml", r"(<project\.build\.outputTimestamp>)[^<]*", f"{today}T00:00:00Z")

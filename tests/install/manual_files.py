@@ -11,7 +11,7 @@ import sys
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 # Contributors and benchmark authors work in a clone.
 CLONE_PAGES = re.compile(r"docs/(internals/|performance/|plan\.md|reference/(performance|measurements)\.md)")
-PATH = re.compile(r"(?:(?<![\w/.-])(?:\./)?|/opt/braid/)((?:bin|conf|systemd|deploy|tests|perf)/[\w./-]*\w|docker-compose[\w.]*\.yml|Dockerfile)")
+PATH = re.compile(r"(?:(?<![\w/.-])(?:\./)?|/opt/braid/)((?:bin|clients|conf|systemd|deploy|tests|perf)/[\w./-]*\w|docker-compose[\w.]*\.yml|Dockerfile)")
 
 
 def used_paths(text):

@@ -1,0 +1,136 @@
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
+from typing import assert_type
+
+import pytest
+from braid import Aggregate, BraidError, Client, Decision, Snapshots
+from support import Declined, Proxy, accounts_in, new_topic, transfer, values
+
+
+def test_concurrent_transfers_cannot_overdraw(client: Client) -> None:
+    accounts = accounts_in(new_topic(client, 4))
+    client.append(accounts.topic, "ann", {"amount": 50})
+    with ThreadPoolExecutor(8) as threads:
+        attempts = [threads.submit(client.decide, transfer(accounts, "ann", f"to-{i}", 10)) for i in range(8)]
+    assert [type(attempt.exception()) for attempt in attempts if attempt.exception()] == [Declined] * 3
+    assert assert_type(client.get(accounts, "ann").state, int) == 0
+    assert [client.get(accounts, f"to-{i}").state for i in range(8)] == [0 if attempt.exception() else 10 for attempt in attempts]
+
+
+def test_change_of_a_key_that_is_only_read_repeats_the_command(client: Client, topic: str) -> None:
+    accounts = accounts_in(topic)
+    seen: list[int] = []
+
+    def command(decision: Decision) -> None:
+        seen.append(assert_type(decision.load(accounts, "limit"), int))
+        if len(seen) == 1:
+            client.append(topic, "limit", {"amount": 5})
+        decision.append(accounts, "ann", {"amount": seen[-1]})
+
+    client.decide(command)
+    assert (seen, values(client.load(topic, "ann"))) == ([0, 5], [{"amount": 5}])
+
+
+def test_command_sees_its_own_events(client: Client, topic: str) -> None:
+    accounts = accounts_in(topic)
+    client.append(topic, "ann", {"amount": 10})
+    once = transfer(accounts, "ann", "bob", 10)
+
+    def twice(decision: Decision) -> None:
+        once(decision)
+        once(decision)
+
+    with pytest.raises(Declined):
+        client.decide(twice)
+    assert client.get(accounts, "ann").state == 10
+
+
+def test_lost_responses_apply_a_command_once(client: Client, proxy: Proxy) -> None:
+    accounts = accounts_in(new_topic(client, 4))
+    client.append(accounts.topic, "ann", {"amount": 100})
+    proxy.lose = 2
+    with Client(proxy.url) as unlucky:
+        assert unlucky.decide(transfer(accounts, "ann", "bob", 10)).duplicate
+    assert (proxy.lose, client.get(accounts, "ann").state, client.get(accounts, "bob").state) == (0, 90, 10)
+
+
+def test_repeated_command_is_a_duplicate_whatever_it_decides(client: Client, topic: str) -> None:
+    accounts = accounts_in(topic)
+    client.append(topic, "ann", {"amount": 100})
+    elsewhere = accounts_in(new_topic(client))
+    first = client.decide(transfer(accounts, "ann", "bob", 10), id="rent")
+    behind_snapshot = accounts_in(topic, Snapshots(new_topic(client), every=1))
+    client.get(behind_snapshot, "ann")
+    repeats = [
+        transfer(accounts, "ann", "bob", 10),
+        transfer(accounts, "ann", "bob", 95),
+        *(transfer(behind_snapshot, "ann", "bob", amount) for amount in (10, 20, 95)),
+        lambda decision: decision.append(accounts, "ann", {"amount": -decision.load(accounts, "ann")}),
+        lambda decision: decision.load(accounts, "ann"),
+        lambda decision: decision.append(elsewhere, "ann", {"amount": decision.load(accounts, "ann")}),
+    ]
+    for command in repeats:
+        commit = client.decide(command, id="rent")
+        assert (commit.duplicate, commit.appends[0].offset) == (True, first.appends[0].offset)
+    with pytest.raises(Declined):
+        client.decide(transfer(accounts, "ann", "bob", 95), id="holiday")
+    assert (first.duplicate, client.get(accounts, "ann").state) == (False, 90)
+
+
+def test_key_without_a_version_is_not_written_unconditionally(client: Client) -> None:
+    accounts = accounts_in(new_topic(client, 2, {"key.index": "true", "key.partitioner": "none"}))
+    with pytest.raises(BraidError, match="NO_VERSION"):
+        client.decide(transfer(accounts, "ann", "bob", 0))
+
+
+def test_snapshot_replaces_the_replay_until_it_is_outdated(client: Client, topic: str) -> None:
+    snapshots = Snapshots(new_topic(client), every=3)
+    accounts = accounts_in(topic, snapshots)
+
+    def get(aggregate: Aggregate[int] = accounts) -> tuple[int, int]:
+        entity = client.get(aggregate, "ann")
+        return entity.state, len(entity.replayed)
+
+    client.append(topic, "ann", *[{"amount": 1}] * 3)
+    assert [get(), get()] == [(3, 3), (3, 0)]
+    client.decide(transfer(accounts, "ann", "bob", 1))
+    assert get() == (2, 1)
+    assert get(accounts_in(topic, replace(snapshots, revision=2, every=100))) == (2, 4)
+
+    client.request("DELETE", f"/v1/topics/{topic}")
+    client.append(new_topic(client, name=topic), "ann", *[{"amount": 2}] * 3)
+    assert [get(), get()] == [(6, 3), (6, 0)]
+
+    client.erase(topic, "ann", tombstone=True)
+    assert get() == (0, 1)
+    assert values(client.load(snapshots.topic, "ann"))[-1] is None
+
+
+def test_erasure_covers_snapshots_even_during_a_load(client: Client, topic: str, proxy: Proxy) -> None:
+    snapshots = Snapshots(new_topic(client), every=1)
+    accounts = accounts_in(topic, snapshots)
+    for key in "ann", "bob":
+        client.append(topic, key, {"amount": 1})
+    client.get(accounts, "ann")
+    assert [receipt["topic"] for receipt in client.erase(accounts, "ann")] == [topic, snapshots.topic]
+    assert client.load(snapshots.topic, "ann").records == []
+
+    def erase_once(request: bytes) -> None:
+        if request.startswith(b"POST /v1/append"):
+            proxy.before_request = lambda _: None
+            client.erase(accounts, "bob")
+
+    proxy.before_request = erase_once
+    with Client(proxy.url) as late:
+        late.get(accounts, "bob")
+    assert values(client.load(snapshots.topic, "bob"))[-1] is None
+
+
+def test_state_that_json_would_change_needs_a_conversion(client: Client, topic: str) -> None:
+    snapshots = Snapshots(new_topic(client), every=1)
+    tags = Aggregate[tuple[str, ...]](topic, (), lambda state, event: (*state, event), snapshots=snapshots)
+    client.append(topic, "a", "red")
+    with pytest.raises(TypeError, match="pass save and restore"):
+        client.get(tags, "a")
+    tags = replace(tags, snapshots=replace(snapshots, restore=tuple))
+    assert [(entity.state, len(entity.replayed)) for entity in (client.get(tags, "a"), client.get(tags, "a"))] == [(("red",), 1), (("red",), 0)]

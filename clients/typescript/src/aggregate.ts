@@ -1,0 +1,96 @@
+// The definition of an entity's state, and its snapshots.
+import type { Client } from './client.js';
+import { BraidError, IncompleteHistory } from './errors.js';
+import { appendJson, type Key, type StoredRecord, type Value } from './model.js';
+import type { Session } from './session.js';
+
+/** Stores a key's state whenever a load has replayed enough events. */
+export interface Snapshots<State> {
+  /** Needs `key.index=true`, should be compacted, and serves one aggregate. */
+  topic: string;
+  /** The number of events. The default is 100. */
+  every?: number;
+  /** Change it when `evolve` changes. The default is 1. */
+  revision?: number;
+  /** Converts a state that is not plain JSON. */
+  save?(state: State): unknown;
+  restore?(saved: never): State;
+}
+
+/** A kind of entity, whose events are the records of one key. A tombstone resets the state. */
+export interface Aggregate<State, Event extends Value = Value> {
+  topic: string;
+  initial: () => State;
+  /** Returns the state after an event, and may change its argument. */
+  evolve: (state: State, event: Event) => State;
+  snapshots?: Snapshots<State>;
+  /** Accepts a history whose oldest events may have been deleted. */
+  allowPartial?: boolean;
+}
+
+/** The current state of a key. `replayed` has the records after its snapshot, and `follow` continues from `cursor`. */
+export interface Entity<State> {
+  state: State;
+  version: string | undefined;
+  cursor: string;
+  partial: boolean;
+  replayed: StoredRecord[];
+}
+
+interface Snapshot {
+  topic: string;
+  revision: number;
+  cursor: string;
+  state: unknown;
+}
+
+export function replay<State, Event extends Value>(aggregate: Aggregate<State, Event>, start: State, events: unknown[]): State {
+  return events.reduce<State>((state, event) => (event === null ? aggregate.initial() : aggregate.evolve(state, event as Event)), start);
+}
+
+export async function loadEntity<State, Event extends Value>(
+  client: Client, session: Session, aggregate: Aggregate<State, Event>, key: Key,
+): Promise<Entity<State>> {
+  const { topic, snapshots, allowPartial } = aggregate;
+  const revision = snapshots?.revision ?? 1;
+  const stored = snapshots && (await client.load<Snapshot>(snapshots.topic, key, { after: 'last:1', allowPartial: true })).records.at(-1)?.value;
+  const snapshot = stored?.topic === topic && stored.revision === revision ? stored : undefined;
+  const recent = snapshot && (await loadSince(client, topic, key, snapshot.cursor));
+  const { records, version, cursor, partial } = recent ?? (await client.load(topic, key, { allowPartial }));
+  const start = !recent ? aggregate.initial() : snapshots?.restore ? snapshots.restore(snapshot.state as never) : (snapshot.state as State);
+  const state = replay(aggregate, start, records.map(record => record.value));
+  let outdated = snapshot && !recent;
+  if (snapshots && records.length >= (snapshots.every ?? 100) && !partial) {
+    const saved = snapshots.save ? snapshots.save(state) : state;
+    if (!isJson(saved)) throw new TypeError(`a snapshot in ${snapshots.topic} would change the state; define save and restore`);
+    await writeSnapshot(session, snapshots.topic, key, { topic, revision, cursor, state: saved });
+    outdated = !(await loadSince(client, topic, key, cursor)); // An erasure since the load may have missed this snapshot.
+  }
+  if (snapshots && outdated) await writeSnapshot(session, snapshots.topic, key, null);
+  return { state, version, cursor, partial, replayed: records };
+}
+
+/** Returns nothing if the cursor has lost records, or belongs to a deleted topic. */
+async function loadSince(client: Client, topic: string, key: Key, after: string) {
+  try {
+    return await client.load(topic, key, { after });
+  } catch (error) {
+    if (error instanceof IncompleteHistory) return undefined;
+    throw error;
+  }
+}
+
+async function writeSnapshot(session: Session, topic: string, key: Key, snapshot: Snapshot | null) {
+  try {
+    await session.request('POST', '/v1/append', { appends: [appendJson({ topic, key, values: [snapshot] })] }, { retryForMs: 0 });
+  } catch (error) { // The state is correct without it, and the next load tries again.
+    if (!(error instanceof BraidError)) throw error;
+    console.warn(`braid: cannot store a snapshot in ${topic}: ${error.message}`);
+  }
+}
+
+function isJson(value: unknown): boolean {
+  if (Array.isArray(value)) return value.every(isJson);
+  if (typeof value !== 'object' || value === null) return value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  return Object.getPrototypeOf(value) === Object.prototype && Object.values(value).every(field => field === undefined || isJson(field));
+}
