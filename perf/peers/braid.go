@@ -24,6 +24,7 @@ type braid struct {
 	producerOptions []kgo.Opt
 	eventStore      bool // keeps the default of flush, and serves keys on stream.listener
 	viaFollower     bool
+	storePartitions int // of the stores that are opened next, if they have several
 
 	brokers, apis []string
 	listeners     []string // each node's stream.listener

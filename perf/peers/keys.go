@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"net/http"
 	"net/url"
 	"os"
@@ -26,17 +27,22 @@ var codecNames = []string{"none", "gzip", "snappy", "lz4", "zstd"}
 var codecs = map[string]kgo.CompressionCodec{"none": kgo.NoCompression(), "gzip": kgo.GzipCompression(),
 	"snappy": kgo.SnappyCompression(), "lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression()}
 
-// keyedTopic is an indexed topic of Braid with one partition. It uses fasthttp and go-json, because the clients share
+// keyedTopic is an indexed topic of Braid. It uses fasthttp and go-json, because the clients share
 // the cores with the server, and Go's standard packages use much more CPU time than the peers' drivers.
 type keyedTopic struct {
-	name            string
+	name, path      string
 	producerOptions []kgo.Opt
 	client          *fasthttp.HostClient
 }
 
 func (b *braid) open(ctx context.Context, name, codec string) (store, error) {
-	topic := b.sibling(name, b.settings)
-	topic.partitions = 1
+	topic := b.sibling(name, maps.Clone(b.settings))
+	if topic.partitions = max(1, b.storePartitions); topic.partitions > 1 {
+		topic.settings["key.partitioner"] = "murmur2"
+	}
+	if name == lookupsName {
+		topic.settings["key.index.headers"] = "customer"
+	}
 	created := topic.create(ctx) // An earlier attempt may have created the topic.
 	var list struct{ Partitions []struct{ Leader int } }
 	if err := b.call(ctx, http.MethodGet, "/"+name+"/partitions", nil, &list); err != nil {
@@ -54,7 +60,7 @@ func (b *braid) open(ctx context.Context, name, codec string) (store, error) {
 	if codec == "" {
 		options = append(options, kgo.ProducerBatchMaxBytes(smallBatchBytes))
 	}
-	return &keyedTopic{name, options, &fasthttp.HostClient{Addr: b.listeners[node], ReadTimeout: time.Minute}}, nil
+	return &keyedTopic{name, "/v1/topics/" + name, options, &fasthttp.HostClient{Addr: b.listeners[node], ReadTimeout: time.Minute}}, nil
 }
 
 func (b *braid) finishFill(t *trial) {
@@ -104,7 +110,11 @@ func (k *keyedTopic) fill(ctx context.Context, events iter.Seq[event]) error {
 		if ctx.Err() != nil {
 			break
 		}
-		producer.Produce(ctx, &kgo.Record{Topic: k.name, Key: []byte(e.key), Value: e.value}, outcome.Promise())
+		record := &kgo.Record{Topic: k.name, Key: []byte(e.key), Value: e.value}
+		if e.customer != "" {
+			record.Headers = []kgo.RecordHeader{{Key: "customer", Value: []byte(e.customer)}}
+		}
+		producer.Produce(ctx, record, outcome.Promise())
 	}
 	if err := producer.Flush(ctx); err != nil {
 		return err
@@ -112,14 +122,23 @@ func (k *keyedTopic) fill(ctx context.Context, events iter.Seq[event]) error {
 	return errors.Join(outcome.Err(), context.Cause(ctx))
 }
 
-func (k *keyedTopic) load(_ context.Context, key string) (values []string, last version, err error) {
+func (k *keyedTopic) load(_ context.Context, key string) ([]string, version, error) {
+	return k.history(k.path + "/keys/" + key)
+}
+
+func (k *keyedTopic) byCustomer(_ context.Context, customer string) ([]string, error) {
+	values, _, err := k.history(k.path + "/headers/customer/" + customer)
+	return values, err
+}
+
+func (k *keyedTopic) history(path string) (values []string, last version, err error) {
 	for from := ""; ; {
 		var page struct {
 			Records         []struct{ Value string }
 			Cursor, Version string
 			End             bool
 		}
-		if _, err := k.call("/keys/"+key+from, "", nil, &page); err != nil {
+		if _, err := k.call(path+from, nil, nil, &page); err != nil {
 			return nil, last, err
 		}
 		values = slices.Grow(values, len(page.Records))
@@ -134,10 +153,57 @@ func (k *keyedTopic) load(_ context.Context, key string) (values []string, last 
 }
 
 func (k *keyedTopic) append(_ context.Context, key string, after version, value []byte) (version, error) {
-	tag, err := k.call("/keys/"+key, after.tag, struct {
-		Value string `json:"value"`
-	}{string(value)}, nil)
+	tag, err := k.call(k.path+"/keys/"+key, []string{"If-Match", after.tag}, newRecord{string(value)}, nil)
 	return version{tag: tag}, err
+}
+
+type newRecord struct {
+	Value string `json:"value"`
+}
+
+// appendAll uses the route of append for a single key, so that the two differ only in the id.
+func (k *keyedTopic) appendAll(_ context.Context, id string, changes []change) (versions []version, err error) {
+	if c := changes[0]; len(changes) == 1 {
+		tag, err := k.call(k.path+"/keys/"+c.key, []string{"If-Match", c.after.tag, "Idempotency-Key", id}, newRecord{string(c.value)}, nil)
+		return []version{{tag: tag}}, err
+	}
+	type item struct {
+		Topic     string      `json:"topic"`
+		Key       string      `json:"key"`
+		IfVersion string      `json:"ifVersion"`
+		Records   []newRecord `json:"records"`
+	}
+	var request struct {
+		Appends []item `json:"appends"`
+	}
+	for _, c := range changes {
+		request.Appends = append(request.Appends, item{k.name, c.key, strings.Trim(c.after.tag, `"`), []newRecord{{string(c.value)}}})
+	}
+	var response struct{ Appends []struct{ Version string } }
+	_, err = k.call("/v1/append", []string{"Idempotency-Key", id}, request, &response)
+	for _, result := range response.Appends {
+		versions = append(versions, version{tag: `"` + result.Version + `"`})
+	}
+	return versions, err
+}
+
+func (k *keyedTopic) keys(_ context.Context, prefix string, limit int) (keys []string, err error) {
+	for after := ""; ; {
+		var page struct {
+			Keys []struct{ Key string }
+			Next string
+		}
+		if _, err := k.call(fmt.Sprint(k.path, "/keys?prefix=", prefix, "&limit=", limit-len(keys), after), nil, nil, &page); err != nil {
+			return nil, err
+		}
+		for _, entry := range page.Keys {
+			keys = append(keys, entry.Key)
+		}
+		if page.Next == "" || len(keys) >= limit {
+			return keys, nil
+		}
+		after = "&after=" + url.QueryEscape(page.Next)
+	}
 }
 
 func (k *keyedTopic) latest(_ context.Context, keys []string) (values []string, err error) {
@@ -145,7 +211,7 @@ func (k *keyedTopic) latest(_ context.Context, keys []string) (values []string, 
 		var page struct {
 			Keys []struct{ Record struct{ Value string } }
 		}
-		if _, err := k.call("/latest", "", map[string]any{"keys": keys[len(values):]}, &page); err != nil || len(page.Keys) == 0 {
+		if _, err := k.call(k.path+"/latest", nil, map[string]any{"keys": keys[len(values):]}, &page); err != nil || len(page.Keys) == 0 {
 			return nil, err
 		}
 		for _, key := range page.Keys {
@@ -156,19 +222,20 @@ func (k *keyedTopic) latest(_ context.Context, keys []string) (values []string, 
 }
 
 // call posts the body, or sends a GET if the body is nil. It decodes the response into result, or returns the ETag if result is nil.
-func (k *keyedTopic) call(path, ifMatch string, body, result any) (tag string, err error) {
+// headers alternates names and values.
+func (k *keyedTopic) call(path string, headers []string, body, result any) (tag string, err error) {
 	request, response := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(request)
 	defer fasthttp.ReleaseResponse(response)
-	request.SetRequestURI("http://" + k.client.Addr + "/v1/topics/" + k.name + path)
+	request.SetRequestURI("http://" + k.client.Addr + path)
 	if body != nil {
 		text, _ := json.Marshal(body)
 		request.Header.SetMethod(http.MethodPost)
 		request.Header.SetContentType("application/json")
 		request.SetBodyRaw(text)
 	}
-	if ifMatch != "" {
-		request.Header.Set("If-Match", ifMatch)
+	for header := range slices.Chunk(headers, 2) {
+		request.Header.Set(header[0], header[1])
 	}
 	if err := k.client.Do(request, response); err != nil {
 		return "", err

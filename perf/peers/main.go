@@ -2,7 +2,7 @@
 // Start it through run.sh. See docs/internals/measuring.md for the method.
 //
 // The scenarios (scenarios.go) are sequences of steps (trial.go), which treat every system (braid.go, nats.go) alike.
-// The scenarios in events.go use every database as an event store (store.go; keys.go, nats.go, postgres.go, redis.go).
+// The scenarios in events.go, commands.go and lookups.go use every database as an event store (store.go; keys.go, nats.go, postgres.go, redis.go).
 package main
 
 import (
@@ -22,6 +22,7 @@ import (
 
 type options struct {
 	braid, natsServer, data, heap, report string
+	pythonScript                          string
 	scenarios                             []scenario
 	counts                                []int
 	settings, topicSettings               []string
@@ -117,6 +118,7 @@ func parseOptions(arguments []string) (*options, error) {
 	flags.StringVar(&o.report, "report", "", "only print the tables of the results in this `file`")
 	flags.StringVar(&o.braid, "braid", "", "`path` of bin/braid")
 	flags.StringVar(&o.natsServer, "nats-server", "", "`path` of nats-server")
+	flags.StringVar(&o.pythonScript, "python-script", "", "`path` of python_client.py")
 
 	for flags.Parse(arguments); flags.NArg() > 0; flags.Parse(flags.Args()[1:]) {
 		at := slices.IndexFunc(scenarios, func(s scenario) bool { return s.name == flags.Arg(0) })

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/jackc/pgx/v5"
@@ -73,7 +74,11 @@ func (p *postgres) disconnect() {
 
 func (p *postgres) open(ctx context.Context, name, _ string) (store, error) {
 	table := pgx.Identifier{name}.Sanitize()
-	_, err := p.pool.Exec(ctx, "create table "+table+" (key text, version integer, value text not null, primary key (key, version))")
+	schema := "(key text, version integer, value text not null, primary key (key, version)); create table if not exists commands (id text primary key)"
+	if name == lookupsName {
+		schema = "(key text, version integer, value text not null, customer text)" // fill adds the indexes, which is faster.
+	}
+	_, err := p.pool.Exec(ctx, "create table "+table+schema)
 	return &eventTable{p, name, "select version, value from " + table + " where key = $1 order by version",
 		"insert into " + table + " values ($1, $2, $3)",
 		"select (select value from " + table + " where key = wanted order by version desc limit 1) from unnest($1::text[]) wanted"}, err
@@ -103,12 +108,19 @@ type eventTable struct {
 func (e *eventTable) fill(ctx context.Context, events iter.Seq[event]) error {
 	next, stop := iter.Pull(events)
 	defer stop()
-	_, err := e.pool.CopyFrom(ctx, pgx.Identifier{e.name}, []string{"key", "version", "value"}, pgx.CopyFromFunc(func() ([]any, error) {
+	columns := []string{"key", "version", "value"}
+	if e.name == lookupsName {
+		columns = append(columns, "customer")
+	}
+	_, err := e.pool.CopyFrom(ctx, pgx.Identifier{e.name}, columns, pgx.CopyFromFunc(func() ([]any, error) {
 		if row, found := next(); found {
-			return []any{row.key, row.version, row.value}, nil
+			return []any{row.key, row.version, row.value, row.customer}[:len(columns)], nil
 		}
 		return nil, nil
 	}))
+	if err == nil && e.name == lookupsName {
+		_, err = e.pool.Exec(ctx, "alter table "+lookupsName+" add primary key (key, version); create index on "+lookupsName+" (customer)")
+	}
 	return err
 }
 
@@ -126,6 +138,29 @@ func (e *eventTable) load(ctx context.Context, key string) (values []string, las
 func (e *eventTable) append(ctx context.Context, key string, after version, value []byte) (version, error) {
 	_, err := e.pool.Exec(ctx, e.appendSql, key, int32(after.number+1), value)
 	return version{number: after.number + 1}, err
+}
+
+// appendAll is one statement, and therefore one transaction and one round trip.
+func (e *eventTable) appendAll(ctx context.Context, id string, changes []change) (versions []version, err error) {
+	arguments, rows := []any{id}, []string{}
+	for _, c := range changes {
+		rows = append(rows, fmt.Sprintf("($%d, $%d, $%d)", len(arguments)+1, len(arguments)+2, len(arguments)+3))
+		arguments, versions = append(arguments, c.key, int32(c.after.number+1), c.value), append(versions, version{number: c.after.number + 1})
+	}
+	_, err = e.pool.Exec(ctx, "with command as (insert into commands values ($1)) insert into "+pgx.Identifier{e.name}.Sanitize()+
+		" values "+strings.Join(rows, ", "), arguments...)
+	return versions, err
+}
+
+// keys has a constant limit, so that the server can reuse its plan.
+func (e *eventTable) keys(ctx context.Context, prefix string, limit int) ([]string, error) {
+	rows, _ := e.pool.Query(ctx, fmt.Sprint("select distinct key from "+lookupsName+" where key >= $1 and key < $2 order by key limit ", limit), prefix, prefix+"~")
+	return pgx.CollectRows(rows, pgx.RowTo[string])
+}
+
+func (e *eventTable) byCustomer(ctx context.Context, customer string) ([]string, error) {
+	rows, _ := e.pool.Query(ctx, "select value from "+lookupsName+" where customer = $1", customer)
+	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
 func (e *eventTable) latest(ctx context.Context, keys []string) ([]string, error) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A limit bounds the ratio of Braid's median to a peer's. It is a lower bound for a rate.
+// A limit bounds the ratio of Braid's median to a peer's. Without a peer, it bounds the median itself. It is a lower bound for a rate.
 type limit struct {
 	peer  string
 	ratio float64
@@ -55,6 +55,30 @@ var storeRows = map[string][]storeRow{
 			row("↳ growth per append, bytes", "appendBytes", 1),
 			row("Whole directory after the fill, MB", "diskBytes", 1e6),
 		}),
+	"commands": {
+		row("Transfers, one partition, 64 clients, per second", "oneTransferPerS", 1, limit{postgresTitle, 2}),
+		row("↳ p99, ms", "oneTransferP99Ms", 1),
+		row("↳ server CPU without JIT compilation, µs", "oneTransferWorkMicros", 1),
+		row("Transfers, 12 partitions, 64 clients, per second", "manyTransferPerS", 1, limit{postgresTitle, 1}),
+		row("↳ p99, ms", "manyTransferP99Ms", 1),
+		row("↳ server CPU without JIT compilation, µs", "manyTransferWorkMicros", 1),
+		row("Append without an id, server CPU without JIT compilation, µs", "appendWorkMicros", 1),
+		row("↳ with an id", "idAppendWorkMicros", 1),
+		row("↳ ratio", "idCpuRatio", 1, limit{"", 1.2}),
+		row("Python, load with bare HTTP, p50, ms", "bareLoadP50Ms", 1),
+		row("↳ ratio of the client", "pythonLoadRatio", 1, limit{"", 1.3}),
+		row("Python, append with bare HTTP, p50, ms", "bareAppendP50Ms", 1),
+		row("↳ ratio of the client", "pythonAppendRatio", 1, limit{"", 1.3}),
+	},
+	"lookups": {
+		row("100 keys by prefix, one client, p50, ms", "onePrefixP50Ms", 1, limit{postgresTitle, 1}),
+		row("↳ 64 clients, per second", "prefixPerS", 1, limit{postgresTitle, 1}),
+		row("↳ server CPU without JIT compilation, µs", "prefixWorkMicros", 1),
+		row("10 records by header, one client, p50, ms", "oneHeaderP50Ms", 1, limit{postgresTitle, 1}),
+		row("↳ 64 clients, per second", "headerPerS", 1, limit{postgresTitle, 1}),
+		row("↳ server CPU without JIT compilation, µs", "headerWorkMicros", 1),
+		row("Events and their indexes, MB", "eventBytes", 1e6),
+	},
 	"uncached": {
 		row("Load 3 events, p50, ms", "oneLoadP50Ms", 1),
 		row("↳ read from the disk, KB", "oneLoadDiskBytes", 1e3),
@@ -110,6 +134,7 @@ func storeTable(rows []storeRow, systems [][]result, medians bool) string {
 		if best != "" {
 			toBest = number(ratios[best]) + " (" + best + ")"
 		}
+		ratios[""] = own
 		text += line(append(cells, toPostgres, toBest, verdicts(r.limits, ratios, isRate))...)
 	}
 	return text + "\n"
@@ -123,6 +148,7 @@ func verdicts(limits []limit, ratios map[string]float64, isRate bool) string {
 		if isRate {
 			cell, met = fmt.Sprint("≥ ", l.ratio, " × ", l.peer), ratio >= l.ratio
 		}
+		cell = strings.TrimSuffix(cell, " × ")
 		if !measured {
 			cell += ", not measured"
 		} else if !met {

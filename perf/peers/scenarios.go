@@ -35,6 +35,8 @@ var scenarios = []scenario{
 	{"events", "An event store's loads and conditional appends, with fsync, also in PostgreSQL and Redis", 100_000, events},
 	{"uncached", "The loads of `events`, from the disk", 100_000, uncached},
 	{"producers", "Kafka writes, and first reads of keys in 1 MB batches, with fsync, also in PostgreSQL and Redis", 100_000, producers},
+	{"commands", "Transfers between two keys, appends with an id, and the Python client, with fsync, also in PostgreSQL", 100_000, commands},
+	{"lookups", "100 keys by prefix, and ten records by header, also in PostgreSQL", 10_000_000, lookups},
 }
 
 // compare alternates new servers of Braid and NATS. Both receive the same records in the same steps.

@@ -35,9 +35,10 @@ type store interface {
 }
 
 type event struct {
-	key     string
-	version int // from 1 for each key
-	value   []byte
+	key      string
+	version  int // from 1 for each key
+	value    []byte
+	customer string // an indexed header or column, only in a lookupStore
 }
 
 // A version is a tag in Braid, and a number in the peers.
@@ -189,7 +190,7 @@ func (t *trial) fill(name, codec string, count, length, long int) *dataset {
 	events := func(yield func(event) bool) {
 		emit := func(id, position int) bool {
 			t.completed.Add(1)
-			return yield(event{d.key(id), position + 1, d.ledger.value(id, position)})
+			return yield(event{d.key(id), position + 1, d.ledger.value(id, position), ""})
 		}
 		for i, spread := 0, 0; i < count*length; i++ {
 			if !emit(i%count, i/count) {
@@ -202,9 +203,14 @@ func (t *trial) fill(name, codec string, count, length, long int) *dataset {
 			}
 		}
 	}
-	t.step("filling "+name, func(ctx context.Context) error {
+	t.fillWith(d, codec, events)
+	return d
+}
+
+func (t *trial) fillWith(d *dataset, codec string, events iter.Seq[event]) {
+	t.step("filling "+d.name, func(ctx context.Context) error {
 		err := t.retry(ctx, func() (err error) {
-			d.store, err = t.server.(database).open(ctx, name, codec)
+			d.store, err = t.server.(database).open(ctx, d.name, codec)
 			return err
 		})
 		if err != nil {
@@ -212,7 +218,6 @@ func (t *trial) fill(name, codec string, count, length, long int) *dataset {
 		}
 		return d.store.fill(ctx, events)
 	})
-	return d
 }
 
 // await waits until a new or restarted server serves the dataset. It does not read any of its keys.

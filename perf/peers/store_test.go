@@ -144,6 +144,7 @@ func TestStoreTableComparesWithPostgresAndTheBestPeer(t *testing.T) {
 		{"scenario": "events", "count": 1e5, "broker": "braid", "commandPerS": 300.0, "commandCpuMicros": 60.0, "oneLoadP50Ms": 0.2},
 		{"scenario": "events", "count": 1e5, "broker": "postgres-15.1", "commandPerS": 100.0, "commandCpuMicros": 100.0, "oneLoadP50Ms": 0.2},
 		{"scenario": "events", "count": 1e5, "broker": "redis-7.0", "commandPerS": 600.0, "commandCpuMicros": 30.0, "oneLoadP50Ms": 0.4},
+		{"scenario": "commands", "count": 1e5, "broker": "braid", "idCpuRatio": 1.25},
 		{"scenario": "producers", "count": 1e5, "broker": "braid", "gzip.tenP50Ms": 3.0, "indexed.writeCpuMicros": 2.0},
 		{"scenario": "producers", "count": 1e5, "broker": "nats-2", "tenP50Ms": 6.0, "writeCpuMicros": 8.0},
 	}, false)
@@ -152,6 +153,7 @@ func TestStoreTableComparesWithPostgresAndTheBestPeer(t *testing.T) {
 		"| Load and append, 64 clients, per second | 300 | 100 | 600 | 3 | 0.5 (Redis) | ≥ 2 × PostgreSQL |",
 		"| ↳ server CPU, µs | 60 | 100 | 30 | 0.6 | 2 (Redis) | ≤ 0.5 × PostgreSQL, **missed** |",
 		"| Load 3 events, one client, p50, ms | 0.2 | 0.2 | 0.4 | 1 | 1 (PostgreSQL) | ≤ 1.25 × PostgreSQL; ≤ 1 × NATS, not measured |",
+		"| ↳ ratio | 1.25 | - | - | ≤ 1.2, **missed** |",
 		"| Load 10 events, `gzip`, p50, ms | 3 | 6 | - | 0.5 (NATS) | ≤ 1 × PostgreSQL, not measured |",
 		"| Server CPU per write, indexed topic, µs | 2 | 8 | - | 0.25 (NATS) | ≤ 0.5 × NATS |",
 	} {
