@@ -505,6 +505,22 @@ public final class Consumer<K, V> implements AutoCloseable {
         return histories.latest(topic, serializedKeys);
     }
 
+    /**
+     * Returns a page of the records in which a header has a value. The topic must name the header in {@code key.index.headers}.
+     * Partitions are merged by timestamp, and the page has no version. Blocks and throws like {@link #history}.
+     */
+    public KeyHistory<K, V> byHeader(String topic, String name, byte[] value, HistoryOptions options) {
+        return histories.byHeader(topic, name, value, options);
+    }
+
+    /**
+     * Returns a page of a topic's keys. The pages are not a snapshot, but they include every key that exists throughout the
+     * listing, and none twice. Blocks and throws like {@link #history}.
+     */
+    public KeyListPage<K, V> keys(String topic, KeyListOptions options) {
+        return histories.keys(options.query(topic));
+    }
+
     // ---- metadata and log offsets
 
     /**

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The direction, start and limits of {@link Consumer#history}. Immutable. Each method throws an
+ * The direction, start and limits of {@link Consumer#history} and {@link Consumer#byHeader}. Immutable. Each method throws an
  * IllegalArgumentException for an invalid value.
  */
 public final class HistoryOptions {
@@ -70,7 +70,8 @@ public final class HistoryOptions {
         return new HistoryOptions(change.apply(template), position);
     }
 
-    KeyQuery query(String topic, byte[] key) {
+    /** @param header the header whose value takes the place of the key, or empty */
+KeyQuery query(String topic, String header, byte[] key) {
         KeyQuery query = new KeyQuery(
                 topic,
                 List.of(key),
@@ -79,7 +80,6 @@ public final class HistoryOptions {
                 Optional.empty(),
                 template.timestampMs(),
                 template.maxRecords(),
-                template.maxBytes());
-        return position == null ? query : query.from(KeyPosition.parse(position, key));
+                template.maxBytes(), header); return position == null ? query : query.from(KeyPosition.parse(position, query.subject()));
     }
 }

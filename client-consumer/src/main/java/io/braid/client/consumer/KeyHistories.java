@@ -2,17 +2,23 @@ package io.braid.client.consumer;
 
 import io.braid.client.KeyReads;
 import io.braid.client.RecordHeader;
+import io.braid.protocol.keys.KeyList;
+import io.braid.protocol.keys.KeyListPosition;
+import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyRecord;
 import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.keys.KeyVersion;
+import io.braid.protocol.keys.ReadKeysResponse.ListedKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.record.TimestampType;
@@ -21,8 +27,27 @@ import org.apache.kafka.common.record.TimestampType;
 record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserializer<V> values) {
 
     KeyHistory<K, V> history(String topic, byte[] key, HistoryOptions options) {
-        KeyPage page = read(options.query(topic, key)).page();
-        return typed(topic, key, page, page.partial());
+        return page(options.query(topic, "", key));
+    }
+
+    KeyHistory<K, V> byHeader(String topic, String name, byte[] value, HistoryOptions options) {
+        return page(options.query(topic, name, value).ofHeader(name));
+    }
+
+    private KeyHistory<K, V> page(KeyQuery query) {
+        KeyPage page = read(query).page();
+        return typed(query, query.subject(), page, page.partial());
+    }
+
+    KeyListPage<K, V> keys(KeyListQuery query) {
+        String topic = query.topic();
+        KeyList page = await(timeout -> KeyReads.list(parts.cluster, query, timeout));
+        List<ListedKey> withContent = query.withContent() ? page.requireOrder(topic).keys() : List.of();
+        return new KeyListPage<>(
+                page.keys().stream().map(one -> deserializing(topic, one.latest(), () -> key(topic, one.key()))).toList(),
+                withContent.stream().map(one -> typed(topic, one.key(), one.latest())).toList(),
+                page.next().map(KeyListPosition::toText),
+                page.partial());
     }
 
     KeyHistory<K, V> last(String topic, byte[] key, int count) {
@@ -64,14 +89,18 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
                     + query.maxRecords() + " records in topic " + query.topic() + " within "
                     + parts.config.apiTimeout().toMillis() + " ms; raise apiTimeout, or read the history in pages");
         }
-        return typed(query.topic(), key, page, page.lacksNewest(query.maxRecords()));
+        return typed(query, key, page, page.lacksNewest(query.maxRecords()));
     }
 
     private KeyResult read(KeyQuery query) {
+        return await(timeout -> KeyReads.read(parts.cluster, query, timeout));
+    }
+
+    private <T> T await(Function<Duration, CompletableFuture<T>> start) {
         parts.checkMayWait();
         // The read gives up first, because it knows the cause.
         Duration timeout = parts.config.apiTimeout().multipliedBy(9).dividedBy(10);
-        CompletableFuture<KeyResult> read = KeyReads.read(parts.cluster, query, timeout);
+        CompletableFuture<T> read = start.apply(timeout);
         try {
             return parts.waits.await(read);
         } finally {
@@ -79,10 +108,11 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
         }
     }
 
-    private KeyHistory<K, V> typed(String topic, byte[] key, KeyPage page, boolean partial) {
+    private KeyHistory<K, V> typed(KeyQuery query, byte[] key, KeyPage page, boolean partial) {
+String topic = query.topic();
         return new KeyHistory<>(
                 page.requireOrder(topic, key).records().stream()
-                        .map(record -> typed(topic, key, record))
+                        .map(record -> typed(topic, query.header().isEmpty() ? key : record.key(), record))
                         .toList(),
                 page.next().toText(key),
                 page.more(),
@@ -95,22 +125,27 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
     }
 
     private ConsumerRecord<K, V> typed(String topic, byte[] key, KeyRecord record) {
-        TopicPartition partition = new TopicPartition(topic, record.partition());
-        try {
-            return new ConsumerRecord<>(
-                    partition,
+        return deserializing(topic, record, () -> new ConsumerRecord<>(new TopicPartition(topic, record.partition()),
                     record.offset(),
                     record.leaderEpoch(),
                     record.timestampMs(),
                     record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                    keys.deserialize(topic, ByteBuffer.wrap(key.clone())),
+                    key(topic, key),
                     record.value() == null ? null : values.deserialize(topic, ByteBuffer.wrap(record.value())),
                     record.headers().stream()
                             .map(header -> new RecordHeader(header.key(), header.value()))
-                            .toList());
+                            .toList()));
+    }
+
+    private K key(String topic, byte[] key) {
+        return key == null ? null : keys.deserialize(topic, ByteBuffer.wrap(key.clone()));
+    }
+
+    private static <T> T deserializing(String topic, KeyRecord record, Supplier<T> conversion) {
+        try {
+            return conversion.get();
         } catch (RuntimeException e) {
-            throw new UnreadableRecordException(
-                    partition, record.offset(), record.offset() + 1, "cannot deserialize a record", e);
+            throw new UnreadableRecordException(new TopicPartition(topic, record.partition()), record.offset(), record.offset() + 1, "cannot deserialize a record", e);
         }
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Committed records of one key. Immutable.
+ * Committed records of one key, or of one value of a header. Immutable.
  *
  * @param records including tombstones. Each partition keeps its order, and partitions are merged by timestamp
  * @param position the point at which {@link HistoryOptions#from} continues the read. You can store it, and a forward read

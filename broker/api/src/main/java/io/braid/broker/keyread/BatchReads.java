@@ -54,7 +54,7 @@ final class BatchReads {
         this.windowBytes = Math.max(MIN_WINDOW_BYTES, maxBytes);
     }
 
-    /** Creates a reader whose records have neither values nor headers. */
+    /** Creates a reader whose records have empty values, unless they are tombstones, and no headers. */
     static BatchReads withoutValues(RequestKeys keys, ReadWork work) {
         return new BatchReads(keys, work, 0, null);
     }
@@ -224,7 +224,7 @@ final class BatchReads {
                 large.admit(partition, records.offset(), key, size);
             }
             byte[] ownKey = partition.isByHeader() ? field(records) : null;
-            byte[] value = large == null ? null : field(records);
+            byte[] value = large != null ? field(records) : records.readVarint() < 0 ? null : new byte[0];
             return new KeyRecord(
                     partition.partition(),
                     records.offset(),
