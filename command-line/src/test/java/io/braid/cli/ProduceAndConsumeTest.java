@@ -109,6 +109,27 @@ class ProduceAndConsumeTest {
     }
 
     @Test
+    void keysAreListedAndHeadersAreReadWithAndWithoutAnIndex() {
+        run("", "topics create listed --config key.index=true --config key.index.headers=h");
+        run("b:1\nab:2\n", "produce listed --key-separator : --header h=x --header g=x");
+        run("a:3\nb:4\n", "produce listed --key-separator : --header h=y");
+
+        assertThat(run("", "topics keys listed").out()).isEqualTo("a\nab\nb\n");
+        assertThat(run("", "topics keys listed --prefix a --latest").out()).isEqualTo("a\t3\nab\t2\n");
+        assertThat(run("", "topics keys listed --max 1 --json").out()).isEqualTo("{\"key\":\"a\"}\n");
+        for (String header : List.of("h", "g")) {
+            assertThat(consume("listed --header " + header + "=x --from-beginning -e -f %k=%v\\n")).containsExactly("ab=2", "b=1");
+        }
+        assertThat(consume("listed --header h=y --offset -1 -e")).containsExactly("4");
+        assertThat(consume("listed --header h=y --key b --from-beginning -e")).containsExactly("4");
+        assertThat(run("", "consume listed --header g=x --offset -1 -e").err()).contains("key.index.headers");
+        assertThat(run("", "consume listed --header h").err()).contains("--header h is not NAME=VALUE");
+
+        run("k".repeat(513) + ":5\n", "produce listed --key-separator :");
+        assertThat(run("", "topics keys listed").err()).contains("keys above 512 bytes");
+    }
+
+    @Test
     void keyIsReadWithAndWithoutAnIndex() {
         for (String topic : List.of("by-scan", "by-index")) {
             run("", "topics create " + topic + " --partitions 3");

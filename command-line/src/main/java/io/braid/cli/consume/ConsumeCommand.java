@@ -18,13 +18,13 @@ import io.braid.client.consumer.ShareConsumerBuilder;
 import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.IsolationLevel;
 import picocli.CommandLine.ArgGroup;
@@ -192,12 +192,11 @@ public final class ConsumeCommand extends ClientCommand {
                 new GroupReader(source, records, commits).read(selected, range, bounded);
                 return;
             }
-            if (keys.key().isPresent()) {
-                byte[] key = keys.key().get();
-                records.keepOnly(record -> Arrays.equals(record.key(), key));
-                if (usesIndex(selected, range, builder.config().isolation())) {
+            if (keys.key().isPresent() || keys.header().isPresent()) {
+                KeyQuery history = keys.query(selected.topics().get(0)).orElseThrow();
+                records.keepOnly(keys.filter());
+                if (usesIndex(selected, range, builder.config().isolation(), () -> source.hasHeaderOf(history))) {
                     int partition = partitions.isEmpty() ? KeyQuery.ALL_PARTITIONS : partitions.get(0);
-                    KeyQuery history = KeyQuery.history(selected.topics().get(0), key, KeyHistoryReader.PAGE_RECORDS);
                     Optional<KeyPosition> rest =
                             new KeyHistoryReader(source, records, history.inPartition(partition)).read(range, bounded);
                     if (rest.isEmpty()) {
@@ -231,7 +230,7 @@ public final class ConsumeCommand extends ClientCommand {
      *
      * @throws CliException if only the index could serve it
      */
-    private boolean usesIndex(PartitionList selected, ReadRange range, IsolationLevel level) {
+    private boolean usesIndex(PartitionList selected, ReadRange range, IsolationLevel level, BooleanSupplier hasHeader) {
         boolean indexable = !selected.hasSeveralTopics()
                 && partitions.size() <= 1
                 && range.start().kind() != StartOffset.Kind.ABSOLUTE
@@ -239,16 +238,17 @@ public final class ConsumeCommand extends ClientCommand {
         String topic = selected.topics().get(0);
         KeyIndexState index = indexable ? indexState(topic) : KeyIndexState.UNKNOWN;
         OptionalInt percent = index.percent();
-        if (!index.isReady() && range.start().kind() == StartOffset.Kind.FROM_END) {
+        boolean ready = index.isReady() && hasHeader.getAsBoolean();
+if (!ready && range.start().kind() == StartOffset.Kind.FROM_END) {
             String cause = !indexable
                     ? "pass one topic and at most one --partition, and use read_committed"
-                    : percent.isPresent()
+                    : index.isReady() ? "add the header to key.index.headers of " + topic : percent.isPresent()
                             ? "the index of " + topic + " is " + percent.getAsInt() + "% complete, so retry later"
                             : "set key.index=true for " + topic + ", and check that its leaders are available";
             throw CliException.failed(
-                    "--offset -" + range.start().value() + " with a key needs the key index; " + cause);
+                    "--offset -" + range.start().value() + " with a key or header needs the key index; " + cause);
         }
-        return index.isReady();
+        return ready;
     }
 
     private KeyIndexState indexState(String topic) {
@@ -296,7 +296,8 @@ public final class ConsumeCommand extends ClientCommand {
         rejectForShareGroup(group.isPresent(), "--group", "choose one type of group");
         rejectForShareGroup(!partitions.isEmpty(), "--partition", "the group assigns the partitions");
         rejectForShareGroup(keys.key().isPresent(), "--key", "the group would lose the records of other keys");
-        rejectForShareGroup(where.isPresent(), "--where", "the group would lose the other records");
+        rejectForShareGroup(keys.header().isPresent(), "--header", "the group would lose the other records");
+rejectForShareGroup(where.isPresent(), "--where", "the group would lose the other records");
         rejectForShareGroup(start.fromBeginning, "--from-beginning", reset);
         rejectForShareGroup(start.offset != null, "--offset", reset);
         rejectForShareGroup(start.fromMs != null, "--from-time", reset);
@@ -331,7 +332,8 @@ public final class ConsumeCommand extends ClientCommand {
         }
         rejectForGroup(!partitions.isEmpty(), "--partition", "assigns the partitions");
         rejectForGroup(keys.key().isPresent(), "--key", "would skip the records of other keys");
-        rejectForGroup(where.isPresent(), "--where", "would skip the other records");
+        rejectForGroup(keys.header().isPresent(), "--header", "would skip the other records");
+rejectForGroup(where.isPresent(), "--where", "would skip the other records");
         if (range.needsStartLookup()) {
             throw CliException.usage("a group resumes at its committed offsets; to start at another offset or time,"
                     + " run braid groups reset first");

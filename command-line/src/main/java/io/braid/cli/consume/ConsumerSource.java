@@ -22,7 +22,9 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.NetworkException;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads records with Braid's consumer. */
 final class ConsumerSource implements RecordSource {
@@ -92,6 +94,18 @@ final class ConsumerSource implements RecordSource {
             return CompletableFuture.completedFuture(
                     scans ? Optional.of(link.node().address()) : Optional.empty());
         }));
+    }
+
+    /** Returns whether the topic's index has the header of a query, if it has one. Waits for a build. */
+    boolean hasHeaderOf(KeyQuery query) {
+        try {
+            if (!query.header().isEmpty()) {
+                readKey(query.backward(true).withLimits(1, 1));
+            }
+            return true;
+        } catch (InvalidConfigurationException | TimeoutException e) {
+            return false;
+        }
     }
 
     /** Reads a page of one key from the topic's index. */

@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.record.TimestampType;
 
 /**
- * Prints the records of one key from a topic's index, and polls the index for new ones. Confined to one thread.
+ * Prints the records of one key or header value from a topic's index, and polls the index for new ones. Confined to one thread.
  *
  * @param history selects the topic, the key and the partitions
  */
@@ -52,13 +52,13 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
                 continue; // a follower outlasts an outage or a rebuild of the index
             }
             if (page.overtaken()) {
-                output.warn("warning: records were deleted before they were read; some may have had the key");
+                output.warn("warning: records were deleted before they were read; some may have had the " + subject());
             }
             if (page.truncated()) {
                 output.warn("warning: the log has lost records that were already read; continuing where it diverges");
             }
             if (page.erased()) {
-                output.warn("warning: the earlier records of the key were erased, or have expired");
+                output.warn("warning: the earlier records of the " + subject() + " were erased, or have expired");
             }
             if (page.partial() && !partial && !page.next().trail().broken()) {
                 output.warn("warning: the history may be partial, because records of the topic were deleted or lost");
@@ -88,7 +88,9 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
         return Optional.empty();
     }
 
-    private KeyPage read(KeyQuery query) {
+    private String subject() { return history.header().isEmpty() ? "key" : "header"; }
+
+private KeyPage read(KeyQuery query) {
         return source.readKey(query).requireOrder(query.topic(), query.keys().get(0));
     }
 
@@ -129,8 +131,7 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
                 record.leaderEpoch(),
                 record.timestampMs(),
                 record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                history.keys().get(0),
-                record.value(),
+                history.header().isEmpty() ? history.keys().get(0) : record.key(), record.value(),
                 headers);
     }
 }

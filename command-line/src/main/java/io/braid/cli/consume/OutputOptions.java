@@ -27,6 +27,13 @@ final class OutputOptions {
     @Option(names = "--no-final-newline", description = "Omit the newline after the last record.")
     private boolean noFinalNewline;
 
+    /** Returns the options that print each key and a separator before the value, or JSON. */
+    static OutputOptions withKeys(String separator, boolean json) {
+        OutputOptions options = new OutputOptions();
+        options.keySeparator = json ? Optional.empty() : Optional.of(separator);
+        return options;
+    }
+
     /**
      * Creates the printer.
      *

@@ -1,5 +1,6 @@
 package io.braid.cli.topics;
 
+import io.braid.cli.consume.KeysCommand;
 import io.braid.cli.restore.TopicsRestoreCommand;
 import io.braid.cli.restore.TopicsRestoresCommand;
 import picocli.CommandLine.Command;
@@ -12,7 +13,8 @@ import picocli.CommandLine.Command;
             TopicsCreateCommand.class,
             TopicsListCommand.class,
             TopicsDescribeCommand.class,
-            TopicsUsageCommand.class,
+            KeysCommand.class,
+TopicsUsageCommand.class,
             TopicsDeleteCommand.class,
             TopicsAlterCommand.class,
             TopicsMoveCommand.class,
