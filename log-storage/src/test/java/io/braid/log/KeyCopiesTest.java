@@ -2,6 +2,7 @@ package io.braid.log;
 
 import static io.braid.log.KeyedLog.all;
 import static io.braid.log.KeyedLog.bytes;
+import static io.braid.log.KeyedLog.withHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -43,6 +45,7 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -436,6 +439,55 @@ class KeyCopiesTest extends CompactedLog {
         log.kill(root.resolve("killed"));
         assertThat(offsets("erased")).containsExactly(4L);
         assertThat(offsets("kept")).containsExactly(1L);
+    }
+
+    private void write(SimpleRecord... records) {
+        log.append(KeyedLog.batch(log.log, TOPIC, 0, Compression.NONE, records));
+    }
+
+    @Test
+    void anErasureRemovesTheHeadersOfItsKeyWithoutARebuild() throws IOException {
+        keys.setHeaders(TOPIC, Set.of("h"));
+        write(withHeader("kept", "shared"), withHeader("<erased>", "<mail>", "shared"), withHeader(null, "shared"));
+        settle();
+        assertThat(filesHave("<mail>")).isTrue();
+
+        assertThat(purge("<erased>", 3, false)).isTrue();
+
+        assertThat(filesHave("<mail>") || filesHave("<erased>")).isFalse();
+        assertThat(keys.byHeader(log.log, TOPIC, "shared")).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void compactionAndAChangedSettingRemoveHeaders() throws IOException {
+        keys.setHeaders(TOPIC, Set.of("h"));
+        write(withHeader("a", "<replaced>"), withHeader("a", "<latest>"));
+        write(withHeader("last"));
+        settle();
+        assertThat(keys.byHeader(log.log, TOPIC, "<replaced>")).containsExactly(0L);
+
+        compact();
+        settle();
+        assertThat(filesHave("<replaced>")).isFalse();
+        assertThat(keys.byHeader(log.log, TOPIC, "<latest>")).containsExactly(1L);
+
+        keys.setHeaders(TOPIC, Set.of());
+        write(withHeader("b", "<latest>"));
+        settle();
+        assertThat(log.log.keyIndex().status().entries()).as("only the keys").isEqualTo(3);
+        keys.setHeaders(TOPIC, Set.of("h"));
+        settle();
+        assertThat(keys.byHeader(log.log, TOPIC, "<latest>")).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aListingContinuesThroughATailWithManyKeys() throws IOException {
+        List<String> written = IntStream.range(0, 3000).mapToObj(i -> "k" + i * 7 % 2500).toList();
+        write(written, "v");
+
+        try (KeyLookup lookup = keys.open(log.log, TOPIC)) {
+            assertThat(all(lookup.keys(bytes("k"), new byte[0]))).map(Utils::utf8).isEqualTo(List.copyOf(new TreeSet<>(written)));
+        }
     }
 
     @Test

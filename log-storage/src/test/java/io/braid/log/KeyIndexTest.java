@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -471,6 +472,25 @@ class KeyIndexTest extends CompactedLog {
         assertThat(offsets(TOPIC, "long".repeat(200))).containsExactly(300L);
         assertThat(status().entries()).isEqualTo(303);
     }
+
+    /** The fixture pins the terms of headers, their references to keys, and the coverage. Never regenerate it. */
+    @Test
+    void indexedHeadersAreReadWithoutARebuild() throws IOException {
+        keys.setHeaders(TOPIC, Set.of("h"));
+        openFixture("key-index-headers.zip");
+
+        assertThat(status().entries()).isEqualTo(7);
+        assertThat(keys.byHeader(log.log, TOPIC, "x")).containsExactly(0L, 1L, 2L, 3L);
+        assertThat(keys.byHeader(log.log, TOPIC, "69")).containsExactly(3L);
+        try (KeyLookup lookup = log.log.keys(keys, log.log.nextLsn(), false).open(TOPIC, "h", true)) {
+            KeyLookup.Offsets offsets = lookup.ascending(bytes("x"), 0, 0);
+            assertThat(offsets.next()).isZero();
+            assertThat(offsets.copy().toRecord(0, 0, offsets.recordKey()).key()).isEqualTo(bytes("a"));
+        }
+        assertThat(status().entries()).isEqualTo(7);
+    }
+
+    
 
     @Test
     void theIndexOfMetadataVersion16AnswersUntilItIsReplaced() throws IOException {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -102,6 +105,19 @@ final class KeyedLog implements KeyIndexPolicy {
             for (int step = 0; log.keyIndex().maintain(log.keys(this, log.nextLsn(), true), nowMs); step++) {
                 assertThat(step).as("steps of maintenance").isLessThan(10_000);
             }
+        }
+    }
+
+    /** Returns a record with some values of the header {@code h}. The key may be null. */
+    static SimpleRecord withHeader(String key, String... values) {
+        Header[] headers = Arrays.stream(values).map(value -> new RecordHeader("h", bytes(value))).toArray(Header[]::new);
+        return new SimpleRecord(1000, key == null ? null : bytes(key), bytes("v"), headers);
+    }
+
+    /** Returns the candidates of a value of the header {@code h} in partition 0. */
+    List<Long> byHeader(SharedLog log, Uuid topic, String value) throws IOException {
+        try (KeyLookup lookup = log.keys(this, log.nextLsn(), false).open(topic, "h", true)) {
+            return all(lookup.ascending(bytes(value), 0, 0));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.luben.zstd.Zstd;
+import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestCluster;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
@@ -12,6 +13,7 @@ import io.braid.broker.node.TestMoves;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.TieredTopics;
 import io.braid.broker.node.Waits;
+import io.braid.protocol.keys.KeyApis;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -282,7 +284,8 @@ class ListingsAndHeadersTest {
     }
 
     @Test
-    void badInputNamesItsCause() throws Exception {
+@Limit(kind = Limit.Kind.INPUT, of = "Keys in a page of a listing", value = KeyApis.MAX_LISTED_KEYS, error = "400 or `INVALID_REQUEST`; request several pages")
+void badInputNamesItsCause() throws Exception {
         cluster.createTopic("checked", 1, Map.of("key.index", "true", HEADERS, "a,b"));
         TestHttpClient http = nodes.get(0);
         String topic = "/v1/topics/checked";
