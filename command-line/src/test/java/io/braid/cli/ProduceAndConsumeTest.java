@@ -118,7 +118,8 @@ class ProduceAndConsumeTest {
         assertThat(run("", "topics keys listed --prefix a --latest").out()).isEqualTo("a\t3\nab\t2\n");
         assertThat(run("", "topics keys listed --max 1 --json").out()).isEqualTo("{\"key\":\"a\"}\n");
         for (String header : List.of("h", "g")) {
-            assertThat(consume("listed --header " + header + "=x --from-beginning -e -f %k=%v\\n")).containsExactly("ab=2", "b=1");
+            assertThat(consume("listed --header " + header + "=x --from-beginning -e -f %k=%v\\n"))
+                    .containsExactly("ab=2", "b=1");
         }
         assertThat(consume("listed --header h=y --offset -1 -e")).containsExactly("4");
         assertThat(consume("listed --header h=y --key b --from-beginning -e")).containsExactly("4");

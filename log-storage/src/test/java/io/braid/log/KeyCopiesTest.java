@@ -482,11 +482,14 @@ class KeyCopiesTest extends CompactedLog {
 
     @Test
     void aListingContinuesThroughATailWithManyKeys() throws IOException {
-        List<String> written = IntStream.range(0, 3000).mapToObj(i -> "k" + i * 7 % 2500).toList();
+        List<String> written =
+                IntStream.range(0, 3000).mapToObj(i -> "k" + i * 7 % 2500).toList();
         write(written, "v");
 
         try (KeyLookup lookup = keys.open(log.log, TOPIC)) {
-            assertThat(all(lookup.keys(bytes("k"), new byte[0]))).map(Utils::utf8).isEqualTo(List.copyOf(new TreeSet<>(written)));
+            assertThat(all(lookup.keys(bytes("k"), new byte[0])))
+                    .map(Utils::utf8)
+                    .isEqualTo(List.copyOf(new TreeSet<>(written)));
         }
     }
 

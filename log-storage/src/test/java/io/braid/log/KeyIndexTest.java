@@ -490,8 +490,6 @@ class KeyIndexTest extends CompactedLog {
         assertThat(status().entries()).isEqualTo(7);
     }
 
-    
-
     @Test
     void theIndexOfMetadataVersion16AnswersUntilItIsReplaced() throws IOException {
         openFixture("metadata-version-16-keys.zip");

@@ -110,7 +110,9 @@ final class KeyedLog implements KeyIndexPolicy {
 
     /** Returns a record with some values of the header {@code h}. The key may be null. */
     static SimpleRecord withHeader(String key, String... values) {
-        Header[] headers = Arrays.stream(values).map(value -> new RecordHeader("h", bytes(value))).toArray(Header[]::new);
+        Header[] headers = Arrays.stream(values)
+                .map(value -> new RecordHeader("h", bytes(value)))
+                .toArray(Header[]::new);
         return new SimpleRecord(1000, key == null ? null : bytes(key), bytes("v"), headers);
     }
 

@@ -71,7 +71,7 @@ public final class HistoryOptions {
     }
 
     /** @param header the header whose value takes the place of the key, or empty */
-KeyQuery query(String topic, String header, byte[] key) {
+    KeyQuery query(String topic, String header, byte[] key) {
         KeyQuery query = new KeyQuery(
                 topic,
                 List.of(key),
@@ -80,6 +80,8 @@ KeyQuery query(String topic, String header, byte[] key) {
                 Optional.empty(),
                 template.timestampMs(),
                 template.maxRecords(),
-                template.maxBytes(), header); return position == null ? query : query.from(KeyPosition.parse(position, query.subject()));
+                template.maxBytes(),
+                header);
+        return position == null ? query : query.from(KeyPosition.parse(position, query.subject()));
     }
 }

@@ -42,10 +42,15 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
     KeyListPage<K, V> keys(KeyListQuery query) {
         String topic = query.topic();
         KeyList page = await(timeout -> KeyReads.list(parts.cluster, query, timeout));
-        List<ListedKey> withContent = query.withContent() ? page.requireOrder(topic).keys() : List.of();
+        List<ListedKey> withContent =
+                query.withContent() ? page.requireOrder(topic).keys() : List.of();
         return new KeyListPage<>(
-                page.keys().stream().map(one -> deserializing(topic, one.latest(), () -> key(topic, one.key()))).toList(),
-                withContent.stream().map(one -> typed(topic, one.key(), one.latest())).toList(),
+                page.keys().stream()
+                        .map(one -> deserializing(topic, one.latest(), () -> key(topic, one.key())))
+                        .toList(),
+                withContent.stream()
+                        .map(one -> typed(topic, one.key(), one.latest()))
+                        .toList(),
                 page.next().map(KeyListPosition::toText),
                 page.partial());
     }
@@ -109,7 +114,7 @@ record KeyHistories<K, V>(ConsumerParts parts, Deserializer<K> keys, Deserialize
     }
 
     private KeyHistory<K, V> typed(KeyQuery query, byte[] key, KeyPage page, boolean partial) {
-String topic = query.topic();
+        String topic = query.topic();
         return new KeyHistory<>(
                 page.requireOrder(topic, key).records().stream()
                         .map(record -> typed(topic, query.header().isEmpty() ? key : record.key(), record))
@@ -125,16 +130,20 @@ String topic = query.topic();
     }
 
     private ConsumerRecord<K, V> typed(String topic, byte[] key, KeyRecord record) {
-        return deserializing(topic, record, () -> new ConsumerRecord<>(new TopicPartition(topic, record.partition()),
-                    record.offset(),
-                    record.leaderEpoch(),
-                    record.timestampMs(),
-                    record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                    key(topic, key),
-                    record.value() == null ? null : values.deserialize(topic, ByteBuffer.wrap(record.value())),
-                    record.headers().stream()
-                            .map(header -> new RecordHeader(header.key(), header.value()))
-                            .toList()));
+        return deserializing(
+                topic,
+                record,
+                () -> new ConsumerRecord<>(
+                        new TopicPartition(topic, record.partition()),
+                        record.offset(),
+                        record.leaderEpoch(),
+                        record.timestampMs(),
+                        record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
+                        key(topic, key),
+                        record.value() == null ? null : values.deserialize(topic, ByteBuffer.wrap(record.value())),
+                        record.headers().stream()
+                                .map(header -> new RecordHeader(header.key(), header.value()))
+                                .toList()));
     }
 
     private K key(String topic, byte[] key) {
@@ -145,7 +154,12 @@ String topic = query.topic();
         try {
             return conversion.get();
         } catch (RuntimeException e) {
-            throw new UnreadableRecordException(new TopicPartition(topic, record.partition()), record.offset(), record.offset() + 1, "cannot deserialize a record", e);
+            throw new UnreadableRecordException(
+                    new TopicPartition(topic, record.partition()),
+                    record.offset(),
+                    record.offset() + 1,
+                    "cannot deserialize a record",
+                    e);
         }
     }
 }

@@ -28,7 +28,8 @@ public final class KeyListOptions {
 
     /** Continues at the {@link KeyListPage#next} of an earlier page. */
     public KeyListOptions after(String next) {
-        return new KeyListOptions(template.prefix(), Optional.of(KeyListPosition.parse(next)), template.limit(), template.withContent());
+        return new KeyListOptions(
+                template.prefix(), Optional.of(KeyListPosition.parse(next)), template.limit(), template.withContent());
     }
 
     /** Sets the maximum number of keys in a page, from 1 to 1,000. */
@@ -42,6 +43,12 @@ public final class KeyListOptions {
     }
 
     KeyListQuery query(String topic) {
-        return new KeyListQuery(topic, template.prefix(), template.after(), template.limit(), template.withContent(), template.maxBytes());
+        return new KeyListQuery(
+                topic,
+                template.prefix(),
+                template.after(),
+                template.limit(),
+                template.withContent(),
+                template.maxBytes());
     }
 }

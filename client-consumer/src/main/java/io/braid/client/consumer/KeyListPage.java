@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param next the input of {@link KeyListOptions#after}, unless the listing has ended. Continue even after a short or empty page
  * @param partial whether keys may be missing, because the topic has keys above 512 bytes, or a shard has lost records
  */
-public record KeyListPage<K, V>(List<K> keys, List<ConsumerRecord<K, V>> latest, Optional<String> next, boolean partial) {
+public record KeyListPage<K, V>(
+        List<K> keys, List<ConsumerRecord<K, V>> latest, Optional<String> next, boolean partial) {
     public KeyListPage {
         keys = Collections.unmodifiableList(new ArrayList<>(keys)); // a deserializer may return null
         latest = List.copyOf(latest);

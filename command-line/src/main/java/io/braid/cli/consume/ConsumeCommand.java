@@ -230,7 +230,8 @@ public final class ConsumeCommand extends ClientCommand {
      *
      * @throws CliException if only the index could serve it
      */
-    private boolean usesIndex(PartitionList selected, ReadRange range, IsolationLevel level, BooleanSupplier hasHeader) {
+    private boolean usesIndex(
+            PartitionList selected, ReadRange range, IsolationLevel level, BooleanSupplier hasHeader) {
         boolean indexable = !selected.hasSeveralTopics()
                 && partitions.size() <= 1
                 && range.start().kind() != StartOffset.Kind.ABSOLUTE
@@ -239,12 +240,15 @@ public final class ConsumeCommand extends ClientCommand {
         KeyIndexState index = indexable ? indexState(topic) : KeyIndexState.UNKNOWN;
         OptionalInt percent = index.percent();
         boolean ready = index.isReady() && hasHeader.getAsBoolean();
-if (!ready && range.start().kind() == StartOffset.Kind.FROM_END) {
+        if (!ready && range.start().kind() == StartOffset.Kind.FROM_END) {
             String cause = !indexable
                     ? "pass one topic and at most one --partition, and use read_committed"
-                    : index.isReady() ? "add the header to key.index.headers of " + topic : percent.isPresent()
-                            ? "the index of " + topic + " is " + percent.getAsInt() + "% complete, so retry later"
-                            : "set key.index=true for " + topic + ", and check that its leaders are available";
+                    : index.isReady()
+                            ? "add the header to key.index.headers of " + topic
+                            : percent.isPresent()
+                                    ? "the index of " + topic + " is " + percent.getAsInt()
+                                            + "% complete, so retry later"
+                                    : "set key.index=true for " + topic + ", and check that its leaders are available";
             throw CliException.failed(
                     "--offset -" + range.start().value() + " with a key or header needs the key index; " + cause);
         }
@@ -297,7 +301,7 @@ if (!ready && range.start().kind() == StartOffset.Kind.FROM_END) {
         rejectForShareGroup(!partitions.isEmpty(), "--partition", "the group assigns the partitions");
         rejectForShareGroup(keys.key().isPresent(), "--key", "the group would lose the records of other keys");
         rejectForShareGroup(keys.header().isPresent(), "--header", "the group would lose the other records");
-rejectForShareGroup(where.isPresent(), "--where", "the group would lose the other records");
+        rejectForShareGroup(where.isPresent(), "--where", "the group would lose the other records");
         rejectForShareGroup(start.fromBeginning, "--from-beginning", reset);
         rejectForShareGroup(start.offset != null, "--offset", reset);
         rejectForShareGroup(start.fromMs != null, "--from-time", reset);
@@ -333,7 +337,7 @@ rejectForShareGroup(where.isPresent(), "--where", "the group would lose the othe
         rejectForGroup(!partitions.isEmpty(), "--partition", "assigns the partitions");
         rejectForGroup(keys.key().isPresent(), "--key", "would skip the records of other keys");
         rejectForGroup(keys.header().isPresent(), "--header", "would skip the other records");
-rejectForGroup(where.isPresent(), "--where", "would skip the other records");
+        rejectForGroup(where.isPresent(), "--where", "would skip the other records");
         if (range.needsStartLookup()) {
             throw CliException.usage("a group resumes at its committed offsets; to start at another offset or time,"
                     + " run braid groups reset first");

@@ -88,9 +88,11 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
         return Optional.empty();
     }
 
-    private String subject() { return history.header().isEmpty() ? "key" : "header"; }
+    private String subject() {
+        return history.header().isEmpty() ? "key" : "header";
+    }
 
-private KeyPage read(KeyQuery query) {
+    private KeyPage read(KeyQuery query) {
         return source.readKey(query).requireOrder(query.topic(), query.keys().get(0));
     }
 
@@ -131,7 +133,8 @@ private KeyPage read(KeyQuery query) {
                 record.leaderEpoch(),
                 record.timestampMs(),
                 record.logAppendTime() ? TimestampType.LOG_APPEND_TIME : TimestampType.CREATE_TIME,
-                history.header().isEmpty() ? history.keys().get(0) : record.key(), record.value(),
+                history.header().isEmpty() ? history.keys().get(0) : record.key(),
+                record.value(),
                 headers);
     }
 }

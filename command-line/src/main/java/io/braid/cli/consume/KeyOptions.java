@@ -26,7 +26,8 @@ final class KeyOptions {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME=VALUE",
-            description = "Print only the records in which a header has this value, from the index if key.index.headers names the header.")
+            description =
+                    "Print only the records in which a header has this value, from the index if key.index.headers names the header.")
     private Optional<String> header = Optional.empty();
 
     /** @throws CliException if the option is invalid */
@@ -36,7 +37,8 @@ final class KeyOptions {
             if (equals < 1) {
                 throw CliException.usage("--header " + text + " is not NAME=VALUE");
             }
-            return new RecordHeader(text.substring(0, equals), text.substring(equals + 1).getBytes(StandardCharsets.UTF_8));
+            return new RecordHeader(
+                    text.substring(0, equals), text.substring(equals + 1).getBytes(StandardCharsets.UTF_8));
         });
     }
 
@@ -45,14 +47,19 @@ final class KeyOptions {
         Optional<byte[]> key = key();
         Optional<RecordHeader> wanted = header();
         return record -> (key.isEmpty() || Arrays.equals(record.key(), key.get()))
-                && (wanted.isEmpty() || record.headers().stream().anyMatch(one -> one.key().equals(wanted.get().key()) && Arrays.equals(one.value(), wanted.get().value())));
+                && (wanted.isEmpty()
+                        || record.headers().stream()
+                                .anyMatch(one -> one.key().equals(wanted.get().key())
+                                        && Arrays.equals(
+                                                one.value(), wanted.get().value())));
     }
 
     /** Returns the read of the index that has the selected records, if the options select any. A key takes precedence. */
     Optional<KeyQuery> query(String topic) {
         int records = KeyHistoryReader.PAGE_RECORDS;
         return key().map(key -> KeyQuery.history(topic, key, records))
-                .or(() -> header().map(one -> KeyQuery.history(topic, one.value(), records).ofHeader(one.key())));
+                .or(() -> header().map(one ->
+                        KeyQuery.history(topic, one.value(), records).ofHeader(one.key())));
     }
 
     /** @throws CliException if the options are invalid */

@@ -35,10 +35,15 @@ public final class KeysCommand extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "List only the keys that start with TEXT.")
     private String prefix = "";
 
-    @Option(names = "--latest", description = "Also print each key's latest value after a tab, or its latest record with --json.")
+    @Option(
+            names = "--latest",
+            description = "Also print each key's latest value after a tab, or its latest record with --json.")
     private boolean latest;
 
-    @Option(names = {"-n", "--max"}, paramLabel = "N", description = "Exit after N keys.")
+    @Option(
+            names = {"-n", "--max"},
+            paramLabel = "N",
+            description = "Exit after N keys.")
     private Optional<Long> max = Optional.empty();
 
     @Mixin
@@ -52,9 +57,12 @@ public final class KeysCommand extends ClientCommand {
         }
         KeyListOptions range = range();
         Map<String, String> settings = options.settings(Map.of());
-        ConsumerBuilder<byte[], byte[]> builder = Consumer.builder(options.reachable(), Deserializer.bytes(), Deserializer.bytes()).client(options::setUp);
+        ConsumerBuilder<byte[], byte[]> builder = Consumer.builder(
+                        options.reachable(), Deserializer.bytes(), Deserializer.bytes())
+                .client(options::setUp);
         try (BrokerRegistry builtIn = new BrokerRegistry(options)) {
-            RecordPrinter printer = OutputOptions.withKeys("\t", json()).printer(console, json(), registry.decoder(settings, builtIn));
+            RecordPrinter printer =
+                    OutputOptions.withKeys("\t", json()).printer(console, json(), registry.decoder(settings, builtIn));
             registry.removeUsed(settings);
             options.warn(console, KafkaSettings.apply(settings, builder));
             try (Consumer<byte[], byte[]> consumer = builder.build()) {
@@ -76,7 +84,8 @@ public final class KeysCommand extends ClientCommand {
         boolean partial = false;
         Optional<KeyListOptions> next = Optional.of(range);
         for (long left = maxKeys; left > 0 && next.isPresent(); ) {
-            KeyListPage<byte[], byte[]> page = consumer.keys(topic, next.get().limit((int) Math.min(left, KeyApis.MAX_LISTED_KEYS)));
+            KeyListPage<byte[], byte[]> page =
+                    consumer.keys(topic, next.get().limit((int) Math.min(left, KeyApis.MAX_LISTED_KEYS)));
             if (latest) {
                 page.latest().forEach(printer::print);
             } else {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
             TopicsListCommand.class,
             TopicsDescribeCommand.class,
             KeysCommand.class,
-TopicsUsageCommand.class,
+            TopicsUsageCommand.class,
             TopicsDeleteCommand.class,
             TopicsAlterCommand.class,
             TopicsMoveCommand.class,

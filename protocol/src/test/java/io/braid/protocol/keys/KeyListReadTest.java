@@ -40,21 +40,32 @@ class KeyListReadTest {
             leaders.add(new TreeMap<>());
             for (int left = random.nextInt(100); left > 0; left--) {
                 byte[] value = random.nextInt(3) == 0 ? null : new byte[0];
-                leaders.get(broker).put(random.nextInt(100), new KeyRecord(broker, left, 0, random.nextInt(3), false, 50, value, new byte[1], null));
+                leaders.get(broker)
+                        .put(
+                                random.nextInt(100),
+                                new KeyRecord(broker, left, 0, random.nextInt(3), false, 50, value, new byte[1], null));
             }
-            leaders.get(broker).forEach((key, record) -> expected.merge(key, record, (old, next) -> old.timestampMs() > next.timestampMs() ? old : next));
+            leaders.get(broker)
+                    .forEach((key, record) -> expected.merge(
+                            key, record, (old, next) -> old.timestampMs() > next.timestampMs() ? old : next));
         }
         expected.values().removeIf(record -> record.value() == null);
 
         List<Map.Entry<Integer, KeyRecord>> found = new ArrayList<>();
         Optional<KeyListPosition> after = Optional.empty();
         do {
-            KeyListQuery query = new KeyListQuery("t", new byte[0], after, 1 + random.nextInt(20), true, 1 + random.nextInt(3000));
+            KeyListQuery query =
+                    new KeyListQuery("t", new byte[0], after, 1 + random.nextInt(20), true, 1 + random.nextInt(3000));
             KeyListRead read = new KeyListRead(query, false);
-            while (read.onResponses(BROKERS.stream().map(broker -> respond(read.request(broker))).toList()) instanceof LeaderRounds.Ask) {}
+            while (read.onResponses(BROKERS.stream()
+                            .map(broker -> respond(read.request(broker)))
+                            .toList())
+                    instanceof LeaderRounds.Ask) {}
             KeyList page = read.result();
             assertThat(page.keys()).hasSizeLessThanOrEqualTo(query.limit());
-            assertThat(page.keys().size() <= 1 || page.keys().size() * (50 + KeyRecord.OVERHEAD_BYTES) <= query.maxBytes()).isTrue();
+            assertThat(page.keys().size() <= 1
+                            || page.keys().size() * (50 + KeyRecord.OVERHEAD_BYTES) <= query.maxBytes())
+                    .isTrue();
             page.keys().forEach(listed -> found.add(Map.entry((int) listed.key()[0], listed.latest())));
             after = page.next().map(next -> KeyListPosition.parse(next.toText()));
         } while (after.isPresent());
@@ -68,8 +79,12 @@ class KeyListReadTest {
                 .map(entry -> new ListedKey(new byte[] {entry.getKey().byteValue()}, entry.getValue(), 0))
                 .filter(listed -> Arrays.compareUnsigned(listed.key(), listing.from()) >= 0)
                 .toList();
-        List<ListedKey> some = all.stream().limit(1L + random.nextInt(listing.limit())).toList();
-        Optional<byte[]> next = some.size() == all.size() ? Optional.empty() : Optional.of(KeyListPosition.successor(some.get(some.size() - 1).key()));
+        List<ListedKey> some =
+                all.stream().limit(1L + random.nextInt(listing.limit())).toList();
+        Optional<byte[]> next = some.size() == all.size()
+                ? Optional.empty()
+                : Optional.of(
+                        KeyListPosition.successor(some.get(some.size() - 1).key()));
         return ofRelease050(request.broker(), BROKERS).withListed(Optional.of(new Listed(some, next, false)));
     }
 
@@ -84,7 +99,9 @@ class KeyListReadTest {
                 new KeyRead(KeyQuery.history("t", new byte[1], 1).ofHeader("h"), true));
         for (LeaderRounds<?> read : reads) {
             assertThat(read.onResponses(List.of(ofRelease050(0, List.of(0)))))
-                    .isInstanceOfSatisfying(LeaderRounds.Failed.class, failed -> assertThat(failed.cause().error()).isEqualTo(Errors.UNSUPPORTED_VERSION));
+                    .isInstanceOfSatisfying(
+                            LeaderRounds.Failed.class,
+                            failed -> assertThat(failed.cause().error()).isEqualTo(Errors.UNSUPPORTED_VERSION));
         }
     }
 }

@@ -54,7 +54,14 @@ class KeyHistoryTest {
             admin.createTopics(List.of(
                             new NewTopic(TOPIC, 3, (short) 1)
                                     .configs(Map.of(
-                                            "key.index", "true", "key.partitioner", "murmur2", "retention.ms", "-1", "key.index.headers", "h")),
+                                            "key.index",
+                                            "true",
+                                            "key.partitioner",
+                                            "murmur2",
+                                            "retention.ms",
+                                            "-1",
+                                            "key.index.headers",
+                                            "h")),
                             new NewTopic("plain", 1, (short) 1)))
                     .all()
                     .get();
@@ -98,29 +105,39 @@ class KeyHistoryTest {
 
     @Test
     void recordsAreFoundByHeader() {
-        KeyHistory<String, Integer> first = consumer.byHeader(TOPIC, "h", KEY, HistoryOptions.forward().maxRecords(2));
+        KeyHistory<String, Integer> first =
+                consumer.byHeader(TOPIC, "h", KEY, HistoryOptions.forward().maxRecords(2));
         HistoryOptions rest = HistoryOptions.forward().from(first.position());
 
         assertThat(values(first)).containsExactly(0, 1);
         assertThat(first.records()).allMatch(record -> record.key().equals("a"));
         assertThat(values(consumer.byHeader(TOPIC, "h", KEY, rest))).containsExactly(2, 3, 4);
-        assertThat(consumer.byHeader(TOPIC, "h", new byte[0], HistoryOptions.forward()).records()).isEmpty();
+        assertThat(consumer.byHeader(TOPIC, "h", new byte[0], HistoryOptions.forward())
+                        .records())
+                .isEmpty();
         assertThatThrownBy(() -> consumer.history(TOPIC, KEY, rest)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> consumer.byHeader(TOPIC, "", KEY, HistoryOptions.forward())).hasMessageContaining("the header's name");
-        assertThatThrownBy(() -> consumer.byHeader(TOPIC, "other", KEY, HistoryOptions.forward())).hasMessageContaining("key.index.headers");
+        assertThatThrownBy(() -> consumer.byHeader(TOPIC, "", KEY, HistoryOptions.forward()))
+                .hasMessageContaining("the header's name");
+        assertThatThrownBy(() -> consumer.byHeader(TOPIC, "other", KEY, HistoryOptions.forward()))
+                .hasMessageContaining("key.index.headers");
     }
 
     /** The record of the key huge is too large for a response, and that of the key text is no number. */
     @Test
     void keysAreListedWhateverTheirValues() {
-        KeyListPage<String, Integer> first = consumer.keys(TOPIC, KeyListOptions.all().limit(2));
-        KeyListPage<String, Integer> rest = consumer.keys(TOPIC, KeyListOptions.all().after(first.next().orElseThrow()));
+        KeyListPage<String, Integer> first =
+                consumer.keys(TOPIC, KeyListOptions.all().limit(2));
+        KeyListPage<String, Integer> rest =
+                consumer.keys(TOPIC, KeyListOptions.all().after(first.next().orElseThrow()));
 
         assertThat(first.keys()).containsExactly("a", "huge");
         assertThat(first.latest()).isEmpty();
         assertThat(rest.keys()).containsExactly("text");
         assertThat(rest.next()).isEmpty();
-        assertThat(consumer.keys(TOPIC, KeyListOptions.withPrefix(KEY).withLatest()).latest()).map(ConsumerRecord::value).containsExactly(4);
+        assertThat(consumer.keys(TOPIC, KeyListOptions.withPrefix(KEY).withLatest())
+                        .latest())
+                .map(ConsumerRecord::value)
+                .containsExactly(4);
     }
 
     @Test

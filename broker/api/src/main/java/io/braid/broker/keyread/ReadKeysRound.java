@@ -202,7 +202,9 @@ final class ReadKeysRound {
         }
         if (batches == null) {
             maxBytes = reserve();
-            batches = request.listing().filter(wanted -> !wanted.withContent()).isPresent() ? BatchReads.withoutValues(search.keys(), work) : new BatchReads(search.keys(), work, maxBytes, this::admitLarge);
+            batches = request.listing().filter(wanted -> !wanted.withContent()).isPresent()
+                    ? BatchReads.withoutValues(search.keys(), work)
+                    : new BatchReads(search.keys(), work, maxBytes, this::admitLarge);
         }
         List<Result> results = search.read(batches, maxBytes);
         // A move or a deletion removes records only after this broker's image shows it.

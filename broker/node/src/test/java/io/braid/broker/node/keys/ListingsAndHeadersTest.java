@@ -284,8 +284,12 @@ class ListingsAndHeadersTest {
     }
 
     @Test
-@Limit(kind = Limit.Kind.INPUT, of = "Keys in a page of a listing", value = KeyApis.MAX_LISTED_KEYS, error = "400 or `INVALID_REQUEST`; request several pages")
-void badInputNamesItsCause() throws Exception {
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Keys in a page of a listing",
+            value = KeyApis.MAX_LISTED_KEYS,
+            error = "400 or `INVALID_REQUEST`; request several pages")
+    void badInputNamesItsCause() throws Exception {
         cluster.createTopic("checked", 1, Map.of("key.index", "true", HEADERS, "a,b"));
         TestHttpClient http = nodes.get(0);
         String topic = "/v1/topics/checked";
