@@ -13,12 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** Compares reads by key with full scans of topics that no longer receive records. Runs in the operator's process. */
+/** Compares reads by key, listings and reads by header with full scans of topics that no longer receive records. Runs in the operator's process. */
 public record KeyAudit(Cluster cluster) {
     /** The number of keys of each topic whose entire history is read. */
     private static final int HISTORIES = 6;
@@ -54,18 +55,24 @@ public record KeyAudit(Cluster cluster) {
         List<Object> leaders = leaders(topics);
         Set<KeyedWrite> kept = scan(topics);
         long fromUs = world.timeline.nowUs();
+        List<BiConsumer<Set<KeyedWrite>, Set<KeyedWrite>>> comparisons = new ArrayList<>();
         world.run("key-auditor", "the final reads by key", () -> {
             SeededRandom random = world.random("key audit");
             KeyClient client = new KeyClient(cluster.bootstrap(), topics, random);
             for (KeyedTopic topic : topics) {
                 read(client, topic, random);
+                comparisons.add(new IndexReads(client, random).audit(topic));
             }
         });
 
         long untilUs = world.timeline.nowUs();
-        kept.retainAll(scan(topics));
+        Set<KeyedWrite> later = scan(topics);
         // Each replica compacts separately, so a new leader may have other records.
         boolean stable = leaders.equals(leaders(topics));
+        if (stable) {
+            comparisons.forEach(comparison -> comparison.accept(kept, later));
+        }
+        kept.retainAll(later);
         for (KeyedTopic topic : topics) {
             topic.onKept(new KeyedTopic.Kept(stable ? kept : Set.of(), fromUs, untilUs));
             topic.checks.forEach(Runnable::run);

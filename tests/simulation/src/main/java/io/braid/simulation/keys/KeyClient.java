@@ -6,6 +6,8 @@ import io.braid.client.ClientConfig;
 import io.braid.client.ClusterClient;
 import io.braid.client.KeyReads;
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyList;
+import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyQuery;
@@ -14,6 +16,7 @@ import io.braid.simulation.SeededRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.UnknownServerException;
@@ -64,15 +67,19 @@ final class KeyClient {
         return random.oneIn(8) && write.offset >= 0 ? query.inPartition(write.partition) : query;
     }
 
-    /** Returns the result, or empty if the read failed. */
-    Optional<KeyResult> read(KeyedTopic topic, KeyQuery query) throws InterruptedException {
-        Lag lag = Lag.of(topic);
-        Optional<KeyPlacement> initial =
-                topic.cluster.image().peekTopic(topic.id).map(TopicImage::keyPlacement);
-        long startUs = topic.nowUs();
-        KeyResult result;
+    /** Like {@link #read}, but the caller checks the result. */
+    Optional<KeyResult> readUnchecked(KeyedTopic topic, KeyQuery query) throws InterruptedException {
+        return await(topic, KeyReads.read(client, query, TIMEOUT));
+    }
+
+    /** Returns the page, or empty if the request failed. */
+    Optional<KeyList> list(KeyedTopic topic, KeyListQuery query) throws InterruptedException {
+        return await(topic, KeyReads.list(client, query, TIMEOUT));
+    }
+
+    private static <T> Optional<T> await(KeyedTopic topic, CompletableFuture<T> read) throws InterruptedException {
         try {
-            result = KeyReads.read(client, query, TIMEOUT).get();
+            return Optional.of(read.get());
         } catch (ExecutionException e) {
             topic.world.log("a read of " + topic.name + " failed: " + e.getCause());
             topic.check(
@@ -81,6 +88,18 @@ final class KeyClient {
                     () -> e.getCause().toString());
             topic.world.tally.count(
                     "key reads failed: " + e.getCause().getClass().getSimpleName());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the result, or empty if the read failed. */
+    Optional<KeyResult> read(KeyedTopic topic, KeyQuery query) throws InterruptedException {
+        Lag lag = Lag.of(topic);
+        Optional<KeyPlacement> initial =
+                topic.cluster.image().peekTopic(topic.id).map(TopicImage::keyPlacement);
+        long startUs = topic.nowUs();
+        KeyResult result = readUnchecked(topic, query).orElse(null);
+        if (result == null) {
             return Optional.empty();
         }
         var read = new ReadCheck.Read(query, initial, result.placement(), startUs, topic.nowUs(), lag);

@@ -102,6 +102,17 @@ final class KeyLoad extends Actor {
         });
     }
 
+    void keepSearching() throws Exception {
+        IndexReads reads = new IndexReads(new KeyClient(bootstrap, topics, random), random);
+        repeat(20, false, (topic, key) -> {
+            if (random.nextBoolean()) {
+                reads.list(topic, random.pick(List.of("", "a", "rare-1")));
+            } else {
+                reads.byHeader(topic, random.pick(KeyedWrite.GROUPS));
+            }
+        });
+    }
+
     private String rareKey() {
         return "rare-" + random.below(100);
     }
@@ -143,7 +154,7 @@ final class KeyLoad extends Actor {
                 write.partition = placement.home(write.key.getBytes(UTF_8));
                 var record = new org.apache.kafka.clients.producer.ProducerRecord<>(
                         topic.name, write.partition, timestampMs(), write.key, write.value);
-                record.headers().add(KeyedWrite.ID, write.idBytes());
+                record.headers().add(KeyedWrite.ID, write.idBytes()).add(KeyedWrite.GROUP, write.groupBytes());
                 var unused = producer.send(
                         record,
                         (stored, failure) -> onResult(
@@ -187,7 +198,9 @@ final class KeyLoad extends Actor {
                 OptionalLong.of(timestampMs()),
                 write.key,
                 write.value,
-                List.of(new RecordHeader(KeyedWrite.ID, write.idBytes())));
+                List.of(
+                        new RecordHeader(KeyedWrite.ID, write.idBytes()),
+                        new RecordHeader(KeyedWrite.GROUP, write.groupBytes())));
     }
 
     /** Commits and aborts transactions, and leaves some open for a while or until they time out. */

@@ -1,5 +1,6 @@
 package io.braid.simulation.keys;
 
+import io.braid.controller.MetadataVersion;
 import io.braid.image.Relocation;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
@@ -130,6 +131,7 @@ public final class KeyWorkload extends Actor implements Workload {
             create(name, random);
         }
         spawn("key-reader", KeyLoad::keepReading);
+        spawn("key-searcher", KeyLoad::keepSearching);
         spawn("key-writer", KeyLoad::keepWritingWithKafka);
         spawn("key-transactor", KeyLoad::keepTransacting);
         spawn("key-appender-1", KeyLoad::keepAppending);
@@ -160,6 +162,7 @@ public final class KeyWorkload extends Actor implements Workload {
         KeyedTopic topic = new KeyedTopic(cluster, image, true);
         topics.add(topic);
         current.put(name, topic);
+        setHeaders(name, KeyedWrite.GROUP);
     }
 
     @Override
@@ -167,6 +170,7 @@ public final class KeyWorkload extends Actor implements Workload {
         Outages outages = new Outages(cluster);
         return List.of(
                 new Action("toggle key.index", 15, this::toggleIndex),
+                new Action("change key.index.headers", 15, this::changeHeaders),
                 new Action("change key.partitioner", 30, this::changePartitioner),
                 new Action("delete keyed records", 15, this::deleteRecords),
                 new Action("re-create a keyed topic", 5, this::recreate),
@@ -179,6 +183,19 @@ public final class KeyWorkload extends Actor implements Workload {
         cluster.topics.set(name, INDEX, false);
         Thread.sleep(random.below(random.oneIn(3) ? 6_000 : 500));
         cluster.topics.set(name, INDEX, true);
+    }
+
+    /** Returns false if the change may have failed. A cluster below the setting's level stays unchanged. */
+    private boolean setHeaders(String topic, String names) throws InterruptedException {
+        return cluster.image().metadataVersion() < MetadataVersion.INDEXED_HEADERS
+                || cluster.topics.set(topic, TopicImage.KEY_INDEX_HEADERS, names);
+    }
+
+    private void changeHeaders(SeededRandom random) throws InterruptedException {
+        String name = random.pick(TOPICS);
+        setHeaders(name, KeyedWrite.ID);
+        Thread.sleep(random.below(random.oneIn(3) ? 6_000 : 500));
+        setHeaders(name, random.nextBoolean() ? KeyedWrite.GROUP : KeyedWrite.GROUP + "," + KeyedWrite.ID);
     }
 
     /** Replaces the partitioner, or removes it for a while, and then often adds partitions. */
@@ -295,6 +312,9 @@ public final class KeyWorkload extends Actor implements Workload {
             world.await(
                     "the index of " + topic.name,
                     () -> audit.isIndexed(topic.image()) || cluster.topics.set(topic.name, INDEX, true));
+            world.await(
+                    "the header of " + topic.name,
+                    () -> topic.indexesGroups() || setHeaders(topic.name, KeyedWrite.GROUP));
         }
         List<KeyedTopic> audited = new ArrayList<>(current.values());
         KeyLoad last = new KeyLoad(cluster, topics, "key-appender-3");

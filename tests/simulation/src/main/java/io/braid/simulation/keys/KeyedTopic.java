@@ -1,6 +1,7 @@
 package io.braid.simulation.keys;
 
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyRecord;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.World;
 import io.braid.simulation.keys.KeyedWrite.Transaction;
@@ -69,6 +70,13 @@ final class KeyedTopic {
         return cluster.image().topic(id).orElseThrow();
     }
 
+    boolean indexesGroups() {
+        return cluster.image()
+                .settings(image())
+                .getOrDefault(TopicImage.KEY_INDEX_HEADERS, "")
+                .contains(KeyedWrite.GROUP);
+    }
+
     List<String> keys() {
         return List.copyOf(byKey.keySet());
     }
@@ -130,6 +138,18 @@ final class KeyedTopic {
             add(new KeyedWrite(idOf(seen), seen.key, seen.value, 0, null));
         }
         return onSeen(seen);
+    }
+
+    /** Checks a record that a read of the index returned, and returns its write. */
+    KeyedWrite onSeen(byte[] key, KeyRecord record) {
+        String value = record.value() == null ? null : new String(record.value(), StandardCharsets.UTF_8);
+        return onSeen(new Sighting(
+                new String(key, StandardCharsets.UTF_8),
+                record.partition(),
+                record.offset(),
+                record.timestampMs(),
+                value,
+                record.headers()));
     }
 
     /** Checks a record that a reader received, and returns its write. */

@@ -2,6 +2,7 @@ package io.braid.simulation.keys;
 
 import io.braid.simulation.ledger.Write.Decision;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** One record, and everything that clients have learned about it. Times are true times. */
 final class KeyedWrite {
@@ -9,6 +10,11 @@ final class KeyedWrite {
 
     /** The header that identifies a record, which may have no value. */
     static final String ID = "write";
+
+    /** The indexed header, and its values. */
+    static final String GROUP = "group";
+
+    static final List<String> GROUPS = List.of("g", "g1", "", "h", "i");
 
     /** The outcome that the records of one transaction share. */
     static final class Transaction {
@@ -52,6 +58,14 @@ final class KeyedWrite {
 
     byte[] idBytes() {
         return id.getBytes(StandardCharsets.UTF_8);
+    }
+
+    String group() {
+        return GROUPS.get(Math.floorMod(id.hashCode(), GROUPS.size()));
+    }
+
+    byte[] groupBytes() {
+        return group().getBytes(StandardCharsets.UTF_8);
     }
 
     boolean isCommitted() {

@@ -57,9 +57,7 @@ final class ReadCheck implements Runnable {
         this.page = page;
         query = read.query;
         for (KeyRecord record : page.records()) {
-            String value = record.value() == null ? null : new String(record.value(), UTF_8);
-            returned.add(topic.onSeen(new KeyedTopic.Sighting(
-                    key, record.partition(), record.offset(), record.timestampMs(), value, record.headers())));
+            returned.add(topic.onSeen(key.getBytes(UTF_8), record));
         }
     }
 
