@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Follows each page of docs/tutorials, and the README's first example, against a live node. It saves each {@code java}
  * block, runs each {@code sh} block in bash, and compares each {@code text} block with the last standard output, where
  * {@code ...} matches any text. It saves a {@code python} block if the sentence before it names a file, and otherwise
- * runs it. Only the addresses, the launchers and the class path differ from the page.
+ * runs it. Only the addresses, the launchers and the library paths differ from the page.
  */
 class TutorialsTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
@@ -70,10 +70,12 @@ class TutorialsTest {
     }
 
     private void follow(String page) throws IOException, InterruptedException {
+        // Braid's client needs a later Python than Debian's.
+        String python = page.contains("from braid import") ? "python3 -B" : "\"$PYTHON\"";
         String text = page.replace("127.0.0.1:9092", node.bootstrap())
                 .replace("127.0.0.1:9644", node.adminAddress())
                 .replace("java -cp 'lib/*:broker/target/dist/lib/*'", JAVA)
-                .replace("python3 ", "\"$PYTHON\" ")
+                .replace("python3 ", python + " ")
                 .replace("bin/braid", JAVA + " " + Main.class.getName());
         assertThat(text).contains("```text");
         assertThat(BLOCK.matcher(text).replaceAll(""))
@@ -91,7 +93,7 @@ class TutorialsTest {
                     if (name.find()) {
                         Files.writeString(directory.resolve(name.group(1)), content);
                     } else {
-                        output = run("\"$PYTHON\" - << 'END'\n" + content + "END");
+                        output = run(python + " - << 'END'\n" + content + "END");
                     }
                 }
                 case "sh" -> output = run(content);
@@ -122,6 +124,8 @@ class TutorialsTest {
         environment.put("HOME", directory.toString());
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("PYTHON", PYTHON);
+        environment.put(
+                "PYTHONPATH", Path.of("../clients/python/src").toAbsolutePath().toString());
         environment.put("CLASSPATH", System.getProperty("java.class.path"));
         environment.put("BRAID_BOOTSTRAP", node.bootstrap());
         Process shell = builder.start();
