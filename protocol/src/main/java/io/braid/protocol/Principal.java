@@ -6,6 +6,9 @@ import java.util.Objects;
 public record Principal(String type, String name) {
     public static final Principal ANONYMOUS = new Principal("User", "ANONYMOUS");
 
+    /** The user as which a node begins and ends the transactions of atomic appends. No login yields this type. */
+    public static final Principal APPENDING_NODE = new Principal("Node", "append");
+
     public Principal {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(name, "name");

@@ -1,6 +1,5 @@
 package io.braid.protocol.records;
 
-import io.braid.protocol.Principal;
 import java.util.HexFormat;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -19,9 +18,6 @@ public record CommandId(long producerId, int digest) {
 
     /** The result of a query for an id that the partition has not stored. */
     public static final Errors UNKNOWN = Errors.RESOURCE_NOT_FOUND;
-
-    /** The user as which a node begins and ends these transactions. No login yields this type. */
-    public static final Principal NODE = new Principal("Node", "append");
 
     /** The field of a partition's Produce response that marks a duplicate, and has the original batch's maximum timestamp. */
     public static final int ORIGINAL_TAG = 10_017;

@@ -3,6 +3,7 @@ package io.braid.broker.writer;
 import io.braid.broker.access.Caller;
 import io.braid.broker.data.Sender;
 import io.braid.broker.gateway.InternalRequests;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.CommandId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ final class CommandTransaction {
         Caller user = from.caller();
         this.requests = requests;
         this.node = new Sender(
-                new Caller(CommandId.NODE, user.listener(), user.remoteAddress(), user.clientId()),
+                new Caller(Principal.APPENDING_NODE, user.listener(), user.remoteAddress(), user.clientId()),
                 from.loop(),
                 pauseMs -> {},
                 () -> false);

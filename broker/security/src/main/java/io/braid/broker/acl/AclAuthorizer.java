@@ -4,6 +4,7 @@ import io.braid.broker.access.Authorizer;
 import io.braid.broker.access.Caller;
 import io.braid.image.Acls;
 import io.braid.image.ResourceName;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.CommandId;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class AclAuthorizer implements Authorizer {
         String principal = caller.principal().toString();
         return superUsers.contains(principal)
                 || (type == ResourceType.TRANSACTIONAL_ID
-                        && caller.principal().equals(CommandId.NODE)
+                        && caller.principal().equals(Principal.APPENDING_NODE)
                         && CommandId.isCommand(name))
                 || allows(acls.get().decide(principal, address(caller), operation, type, name));
     }
