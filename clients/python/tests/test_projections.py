@@ -56,7 +56,7 @@ def test_recreated_topic_is_reported(client: Client, topic: str) -> None:
     client.request("DELETE", f"/v1/topics/{topic}")
     client.append(new_topic(client, name=topic), "a", "new")
     with Client(STREAMS, token=sign(topic, 600)) as holder:
-        for pages in client.read, holder.follow:
+        for pages in client.read, client.follow, holder.follow:
             with pytest.raises(IncompleteHistory, match="TOPIC_RECREATED"):
                 take(pages(topic, after=cursor), 1)
 

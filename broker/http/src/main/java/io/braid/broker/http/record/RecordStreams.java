@@ -114,7 +114,7 @@ record RecordStreams(
                 : OptionalInt.empty();
         UnaryOperator<RecordQuery> confined = any -> home.isPresent() ? any.inPartition(home.getAsInt()) : any;
         RecordQuery query = confined.apply(given);
-        boolean recreated = forApplications && query.start().origin() == RecordQuery.Origin.DELETED_TOPIC;
+        boolean recreated = query.start().origin() == RecordQuery.Origin.DELETED_TOPIC;
         Runnable check = () -> {
             authorize(caller, topic);
             TopicImage now = cluster.image()
