@@ -98,7 +98,7 @@ public final class EntryRepair {
         return apply(hole.lacksEntries() ? HoleEntries.correct(hole, logTag) : HolePatch.of(hole, List.of()));
     }
 
-    /** Fills a hole with the results of {@link io.braid.log.SharedLog#entriesAt} on other replicas. */
+    /** Fills a hole with the results of {@link io.braid.log.LogRepairs#entriesAt} on other replicas. */
     public boolean patch(Hole hole, List<ByteBuffer> copies) throws IOException {
         return apply(HoleEntries.combine(hole, copies));
     }

@@ -43,7 +43,7 @@ public record KeyRequirement(byte[] key, Optional<KeyVersion> version) {
         TaggedValues.add(batch, TAG, Utils.toArray(out.flip()));
     }
 
-    /** @throws IllegalArgumentException if the field is malformed */
+    /** Returns the requirements of a batch. Throws an IllegalArgumentException if the field is malformed. */
     public static List<KeyRequirement> of(PartitionProduceData batch) {
         return TaggedValues.find(batch, TAG)
                 .map(bytes -> decode(ByteBuffer.wrap(bytes)))

@@ -190,20 +190,20 @@ final class AtomicAppend {
                         .thenCompose(written -> isNew(written)
                                 ? validate(written.stored())
                                 : CompletableFuture.completedFuture(written))
-                        .handle((result, failure) -> {
-                            if (failure == null && isNew(result)) {
-                                inDoubt = true;
-                                return transaction.end(epoch, true).thenApply(committed -> result);
-                            }
-                            // If the abort fails, the transaction times out.
-                            return transaction
-                                    .end(epoch, false)
-                                    .exceptionally(ignored -> null)
-                                    .thenCompose(aborted -> failure == null
-                                            ? CompletableFuture.completedFuture(result)
-                                            : CompletableFuture.<KeysAppended>failedFuture(failure));
-                        })
-                        .thenCompose(Function.identity()));
+                        .exceptionallyCompose(failure -> abort(transaction, epoch)
+                                .thenCompose(aborted -> CompletableFuture.failedFuture(failure)))
+                        .thenCompose(result -> (isNew(result) ? commit(transaction, epoch) : abort(transaction, epoch))
+                                .thenApply(ended -> result)));
+    }
+
+    private CompletableFuture<Void> commit(CommandTransaction transaction, int epoch) {
+        inDoubt = true;
+        return transaction.end(epoch, true);
+    }
+
+    /** If the abort fails, the transaction times out. */
+    private static CompletableFuture<Void> abort(CommandTransaction transaction, int epoch) {
+        return transaction.end(epoch, false).exceptionally(ignored -> null);
     }
 
     private static boolean isNew(KeysAppended result) {
