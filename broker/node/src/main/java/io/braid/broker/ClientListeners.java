@@ -125,7 +125,7 @@ final class ClientListeners implements Component {
                 gate::isOpen,
                 data.quotas(),
                 data.loads(),
-                table::handle,
+                table,
                 data.appends(),
                 requests,
                 new ForwardedData(requests));

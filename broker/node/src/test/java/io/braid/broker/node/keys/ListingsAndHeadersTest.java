@@ -117,7 +117,7 @@ class ListingsAndHeadersTest {
             Integer partition =
                     anyPartitionBelow == 0 ? null : (Integer) (i < 3 ? 0 : random.nextInt(anyPartitionBelow));
             var record = new ProducerRecord<>(
-                    topic, partition, TieredTopics.FIRST_MS + 1000 * round + i, bytes(key), bytes(value));
+                    topic, partition, TieredTopics.FIRST_MS + 1000L * round + i, bytes(key), bytes(value));
             for (int many = i == 70 ? 100 : 0; many > 0; many--) {
                 record.headers().add("customer", bytes("other" + many));
             }
