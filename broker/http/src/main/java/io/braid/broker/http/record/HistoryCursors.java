@@ -1,15 +1,19 @@
 package io.braid.broker.http.record;
 
+import io.braid.broker.http.api.Call;
+import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyTrail;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -38,6 +42,25 @@ final class HistoryCursors {
             throw HttpError.invalid(
                     "invalid cursor " + text + "; pass the cursor of an earlier response for the same key");
         }
+    }
+
+    /**
+     * Marks a query that starts at a history's cursor if the history would report an erasure there. Offsets alone cannot reveal that.
+     *
+     * @param last the event id with which the query was parsed
+     */
+    static CompletableFuture<RecordQuery> checkErasure(
+            Call call, Cluster cluster, TopicImage topic, RecordQuery query, Optional<String> last) {
+        if (query.start().origin() != RecordQuery.Origin.HISTORY || !cluster.hasKeyIndex(topic)) {
+            return CompletableFuture.completedFuture(query);
+        }
+        byte[] key = query.filter().exactKey().orElseThrow();
+        KeyPosition cursor = KeyPosition.parse(last.orElseGet(() -> call.query().text("from", "")), key);
+        return new KeySource(call)
+                .read(KeyQuery.history(topic.name(), key, 1).from(cursor).withLimits(1, KeySource.SMALL_BYTES))
+                .thenApplyAsync(
+                        result -> query.withKeyErased(result.page().erased()),
+                        call.client().executor());
     }
 
     /** Returns the topic id and the epochs of a position, as they end an event id. */

@@ -65,6 +65,9 @@ final class RecordPage {
         if (query.epochs().truncated()) {
             warnings.add(ScanWarning.LOG_TRUNCATED);
         }
+        if (query.keyErased()) {
+            warnings.add(ScanWarning.KEY_ERASED);
+        }
         Fields page = Fields.of(
                         "records", ResponseBuffer.embedded(out -> RecordJson.write(out, records, query.format())))
                 .with("next", next)

@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
  * @param limit the maximum number of records
  * @param maxBytes the maximum number of bytes to read from the logs
  * @param maxValue the size in bytes at which keys, values and header values are truncated
+ * @param keyErased whether the start is a history's cursor from before an erasure of its key
  */
 record RecordQuery(
         RangeSet selection,
@@ -38,7 +39,8 @@ record RecordQuery(
         ValueFormat format,
         int limit,
         int maxBytes,
-        int maxValue) {
+        int maxValue,
+        boolean keyErased) {
     /** The query parameters of both paged reads and event streams. */
     static final Set<String> PARAMETERS = Set.of(
             "partition",
@@ -235,7 +237,12 @@ record RecordQuery(
                 query.number("maxBytes", DEFAULT_SCAN_BYTES, 1, MAX_SCAN_BYTES),
                 wholeValues
                         ? query.number("maxValue", Fetched.MAX_BYTES, 0, Fetched.MAX_BYTES)
-                        : query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES));
+                        : query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES),
+                false);
+    }
+
+    RecordQuery withKeyErased(boolean erased) {
+        return new RecordQuery(selection, start, tag, epochs, filter, format, limit, maxBytes, maxValue, erased);
     }
 
     RecordQuery inPartition(int partition) {
@@ -246,7 +253,7 @@ record RecordQuery(
     }
 
     private RecordQuery with(RangeSet partitions, Start from, CursorEpochs checked) {
-        return new RecordQuery(partitions, from, tag, checked, filter, format, limit, maxBytes, maxValue);
+        return new RecordQuery(partitions, from, tag, checked, filter, format, limit, maxBytes, maxValue, keyErased);
     }
 
     /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */

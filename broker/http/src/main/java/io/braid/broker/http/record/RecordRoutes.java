@@ -107,7 +107,8 @@ public final class RecordRoutes {
         if (given.start().origin() == RecordQuery.Origin.DELETED_TOPIC) {
             throw TopicTag.recreated(topic.name());
         }
-        return given.checked(query -> readPage(call, topic, query));
+        return HistoryCursors.checkErasure(call, cluster, topic, given, Optional.empty())
+                .thenCompose(marked -> marked.checked(query -> readPage(call, topic, query)));
     }
 
     private CompletableFuture<Response> readPage(Call call, TopicImage topic, RecordQuery query) {

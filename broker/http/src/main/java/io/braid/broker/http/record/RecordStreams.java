@@ -134,12 +134,17 @@ record RecordStreams(
                         source,
                         confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications)),
                         decoder));
-        return openFeed(call, source, query, decoder).thenApply(opened -> stream -> {
+        CompletableFuture<Opened> opening = HistoryCursors.checkErasure(call, cluster, topic, query, last)
+                .thenCompose(marked -> openFeed(call, source, marked, decoder));
+        return opening.thenApply(opened -> stream -> {
             EventFeed feed = new CheckedFeed(opened, reopen);
             EventChunk first = new EventChunk(query);
             first.addText(RETRY);
             if (recreated) {
                 first.addWarning(ScanWarning.TOPIC_RECREATED);
+            }
+            if (opened.query().keyErased()) {
+                first.addWarning(ScanWarning.KEY_ERASED);
             }
             feed.addPosition(first);
             new RecordEventStream(call, feed, stream, check, forApplications).start(first);

@@ -113,6 +113,39 @@ abstract class KeyFollowCases extends KeyCases {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true", "4, false", "300, true"})
+    void cursorFromBeforeAnErasureGetsAWarning(int partitions, boolean placed) throws Exception {
+        String name = "follow-erased-" + partitions;
+        String topic = create(name, partitions, placed ? PLACED : INDEX);
+        String records = topic + "/records?key=a*&exactKey=true";
+        append(topic, "loaded");
+        String cursor = cursor(topic);
+        assertThat(http.post("/v1/erasures", "{'topic': '" + name + "', 'keys': ['a*']}")
+                        .status())
+                .isBetween(200, 202);
+        Waits.await("the key is erased").until(() -> values(topic + "/keys/a*").isEmpty());
+        assertThat(ok(http.get(records + "&from=" + cursor)).findValuesAsText("code"))
+                .containsExactly("KEY_ERASED");
+        String fresh = cursor(topic);
+        append(topic, "new");
+
+        for (TestHttpClient listener : listeners) {
+            JsonNode page = ok(listener.get(records + "&from=" + cursor));
+            assertThat(page.findValuesAsText("code")).containsExactly("KEY_ERASED");
+            assertThat(values(page.get("records"))).containsExactly("new");
+            try (var byParameter = new RecordStreamFollower(listener, records + "&from=" + cursor);
+                    var byHeader = new RecordStreamFollower(listener, records, cursor);
+                    var unaffected = new RecordStreamFollower(listener, records, fresh)) {
+                for (RecordStreamFollower follower : List.of(byParameter, byHeader)) {
+                    Waits.await("the record arrives").until(() -> values(follower.records()), List.of("new")::equals);
+                    assertThat(follower.warnings()).containsExactly("KEY_ERASED");
+                }
+                awaitValues(unaffected, "new");
+            }
+        }
+    }
+
     private JsonNode append(String topic, String value) throws Exception {
         return ok(http.post(topic + "/keys/a*", "{'value': '" + value + "'}"));
     }
