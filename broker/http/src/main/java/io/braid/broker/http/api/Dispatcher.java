@@ -164,7 +164,7 @@ public final class Dispatcher implements AutoCloseable {
                 route.checkIdempotency(request);
                 Query query = forRegistry || Route.isDurableStream(path)
                         ? Query.parseLeniently(request.query())
-                        : Query.parse(request.query(), route.parameters());
+                        : Query.parse(request.query(), route.parameters(), route.binaryParameters());
                 Call call = new Call(
                         request, match.path(), query, client, admission.memory(), this::readBody, this::startLongPoll);
                 onLoop = route.onLoop().test(query);

@@ -1,6 +1,7 @@
 package io.braid.broker.http.api;
 
 import io.braid.broker.config.Times;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -19,8 +20,13 @@ public final class Query {
 
     /** Parses a query string. Rejects parameters that are not in {@code known} instead of ignoring them. */
     static Query parse(String text, Set<String> known) {
+        return parse(text, known, Set.of());
+    }
+
+    /** Like the other overload, but keeps the {@link #bytes} of the parameters in {@code binary}. */
+    static Query parse(String text, Set<String> known, Set<String> binary) {
         Map<String, String> values = new LinkedHashMap<>();
-        UrlDecoding.query(text, (name, given) -> {
+        UrlDecoding.query(text, binary, (name, given) -> {
             if (!known.contains(name)) {
                 throw HttpError.invalid("unknown parameter " + name
                         + (known.isEmpty() ? "" : "; valid parameters: " + String.join(", ", new TreeSet<>(known))));
@@ -35,7 +41,8 @@ public final class Query {
     /** Accepts any parameters, and joins repeated ones with commas. */
     static Query parseLeniently(String text) {
         Map<String, String> values = new LinkedHashMap<>();
-        UrlDecoding.query(text, (name, given) -> values.merge(name, given, (first, next) -> first + "," + next));
+        UrlDecoding.query(
+                text, Set.of(), (name, given) -> values.merge(name, given, (first, next) -> first + "," + next));
         return new Query(values);
     }
 
@@ -55,6 +62,11 @@ public final class Query {
 
     public String text(String name, String defaultValue) {
         return values.getOrDefault(name, defaultValue);
+    }
+
+    /** Returns one of the route's {@linkplain Route#binaryParameters binary parameters}, which is empty by default. */
+    public byte[] bytes(String name) {
+        return text(name, "").getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Returns an integer parameter between inclusive bounds. */

@@ -104,4 +104,9 @@ public record Route(
     public static Route delete(String template, Handler handler, String... parameters) {
         return new Route("DELETE", template, Set.of(parameters), handler);
     }
+
+    /** Returns the query parameters that are parts of keys, and therefore need not be UTF-8. */
+    Set<String> binaryParameters() {
+        return permission.equals(Optional.of(Permission.LIST_KEYS)) ? Set.of("prefix") : Set.of();
+    }
 }

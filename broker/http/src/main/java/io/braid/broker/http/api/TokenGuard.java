@@ -8,6 +8,7 @@ import io.braid.broker.token.TokenScope.Operation;
 import io.braid.image.ClusterImage;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,7 +60,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         switch (needed.target()) {
             case TOPIC, STREAM -> require(scope, operation, topic, call.key());
             case FILTERED_TOPIC -> require(scope, operation, topic, filterKey(call));
-            case KEY_RANGE -> requireRange(scope, topic, call.query().text("prefix", ""));
+            case KEY_RANGE -> requireRange(scope, topic, call.query().bytes("prefix"));
             case TOPIC_AND_KEYS -> {
                 requireOperation(scope, operation);
                 requireTopic(scope, topic);
@@ -165,14 +166,18 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
     }
 
     /** A key that the token names is no valid prefix, because other keys can start with it. */
-    private static void requireRange(TokenScope scope, String topic, String prefix) {
-        if (scope.limitsKeys() && scope.keyPrefix().filter(prefix::startsWith).isEmpty()) {
-            throw denied("all keys with prefix=" + prefix
+    private static void requireRange(TokenScope scope, String topic, byte[] prefix) {
+        boolean inRange = scope.keyPrefix()
+                .map(own -> own.getBytes(StandardCharsets.UTF_8))
+                .filter(own -> Arrays.equals(own, 0, own.length, prefix, 0, Math.min(own.length, prefix.length)))
+                .isPresent();
+        if (scope.limitsKeys() && !inRange) {
+            throw denied("all keys with prefix=" + new String(prefix, StandardCharsets.UTF_8)
                     + scope.keyPrefix()
                             .map(own -> "; use a prefix that starts with " + own)
                             .orElse("; a listing needs a token with a keyPrefix"));
         }
-        require(scope, Operation.READ, topic, Optional.of(prefix.getBytes(StandardCharsets.UTF_8)));
+        require(scope, Operation.READ, topic, Optional.of(prefix));
     }
 
     private static void requireGroup(TokenScope scope, Call call) {

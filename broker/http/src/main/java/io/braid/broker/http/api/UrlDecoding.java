@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.braid.protocol.text.Utf8;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.URLEncoder;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -14,13 +15,18 @@ import java.util.function.BiConsumer;
 public final class UrlDecoding {
     private UrlDecoding() {}
 
-    /** Decodes a query string, in which {@code +} is a space and only {@code &} separates parameters. */
-    static void query(String encoded, BiConsumer<String, String> parameters) {
+    /**
+     * Decodes a query string, in which {@code +} is a space and only {@code &} separates parameters.
+     *
+     * @param binary the parameters that are decoded to one character per byte, because they need not be UTF-8
+     */
+    static void query(String encoded, Set<String> binary, BiConsumer<String, String> parameters) {
         for (String parameter : encoded.split("&", -1)) {
             int equals = parameter.indexOf('=', 1); // a name is never empty
             if (equals >= 0) {
-                parameters.accept(
-                        component(parameter.substring(0, equals)), component(parameter.substring(equals + 1)));
+                String name = component(parameter.substring(0, equals));
+                String value = parameter.substring(equals + 1);
+                parameters.accept(name, binary.contains(name) ? latin1(value) : component(value));
             } else if (!parameter.isEmpty()) {
                 parameters.accept(component(parameter), "");
             }

@@ -19,7 +19,6 @@ import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -256,7 +255,7 @@ final class KeyReading {
         try {
             query = new KeyListQuery(
                     topic.name(),
-                    parameters.text("prefix", "").getBytes(StandardCharsets.UTF_8),
+                    parameters.bytes("prefix"),
                     parameters.text("after").filter(text -> !text.isEmpty()).map(KeyListPosition::parse),
                     parameters.number("limit", DEFAULT_LISTED_KEYS, 1, KeyApis.MAX_LISTED_KEYS),
                     parameters.flag("latest"),

@@ -231,7 +231,8 @@ class IdentityProviderTest {
         assertThat(get("/keys?prefix=ann:&after=" + afterAnn, ann).text())
                 .contains("keys")
                 .doesNotContain("anna");
-        for (String other : List.of("/keys", "/keys?prefix=ann", "/keys?prefix=anna:", "/headers/type/ann:1")) {
+        for (String other : List.of(
+                "/keys", "/keys?prefix=ann", "/keys?prefix=anna:", "/keys?prefix=ann%FF", "/headers/type/ann:1")) {
             assertThat(get(other, ann).error()).as(other).isEqualTo("INSUFFICIENT_SCOPE");
             assertThat(get(other, oneKey).error()).as(other).isEqualTo("INSUFFICIENT_SCOPE");
         }

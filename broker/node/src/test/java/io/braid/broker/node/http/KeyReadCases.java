@@ -241,4 +241,20 @@ abstract class KeyReadCases extends KeyCases {
         alter(topic, "{'settings': {'key.partitioner': 'none'}}");
         assertThat(values(topic + "/keys/a")).containsExactly("paid", "placed");
     }
+
+    @Test
+    void prefixOfAListingCanHaveAnyBytes() throws Exception {
+        String keys = create("binary-prefix", 1, INDEX) + "/keys";
+        for (String key : List.of("%FF%00", "%FF%01", "%FE", "%C3%BF")) {
+            ok(http.post(keys + "/" + key, "{'value': 1}"));
+        }
+
+        assertThat(ok(http.get(keys + "?prefix=%FF")).findValuesAsText("base64"))
+                .containsExactly("/wA=", "/wE=");
+        for (String prefix : List.of("%C3", "%C3%BF")) {
+            assertThat(ok(http.get(keys + "?prefix=" + prefix)).findValuesAsText("key"))
+                    .containsExactly("ÿ");
+        }
+        assertThat(http.get("/v1/topics?prefix=%FF").status()).isEqualTo(400);
+    }
 }
