@@ -27,6 +27,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
  * @param large a batch that is too large to decode; if present, {@code batches} is empty
  * @param logStart the log start offset, or -1 if it is unknown
  * @param end the last stable offset, or -1 if it is unknown
+ * @param heldBack whether an open transaction hides records from {@code end} on
  * @param givenUp see {@link GivenUpTag}
  */
 public record Fetched(
@@ -38,6 +39,7 @@ public record Fetched(
         List<AbortedTransaction> aborted,
         long logStart,
         long end,
+        boolean heldBack,
         long givenUp) {
     /** The size limit for a batch and for a record. */
     public static final int MAX_BYTES = 8 << 20;
@@ -78,6 +80,7 @@ public record Fetched(
                 response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
                 response.logStartOffset(),
                 response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN,
+                response.errorCode() == Errors.NONE.code() && response.lastStableOffset() < response.highWatermark(),
                 GivenUpTag.in(response));
     }
 
@@ -156,6 +159,7 @@ public record Fetched(
                         List.of(),
                         UNKNOWN,
                         UNKNOWN,
+                        false,
                         UNKNOWN)
                 : new Fetched(
                         partition,
@@ -166,6 +170,7 @@ public record Fetched(
                         List.of(),
                         UNKNOWN,
                         UNKNOWN,
+                        false,
                         UNKNOWN);
     }
 

@@ -57,6 +57,9 @@ final class RecordReading {
     private boolean fromStart;
     private boolean overQuota;
     private boolean atCorruption;
+    /** Whether an open transaction hides records after the end of a partition. */
+    private boolean heldBack;
+
     private final Set<ScanWarning> warnings = EnumSet.noneOf(ScanWarning.class);
 
     /** The first offset that may have been given up, for each partition in which a fetch has passed one. */
@@ -138,7 +141,8 @@ final class RecordReading {
         lastEpoch = continued.lastEpoch();
         fillPage(false);
         Set<Integer> used = page.partitions();
-        Map<Integer, Long> ends = merge.ends(partition -> !page.isFull() || used.contains(partition));
+        boolean needsAll = !page.isFull() || merge.atEnd();
+        Map<Integer, Long> ends = merge.ends(partition -> needsAll || used.contains(partition));
         fromStart = ends.size() == from.size();
         return fetchFirst(firstFetches, ends, 1, all -> {
             boolean intact = all.size() == ends.size();
@@ -148,6 +152,7 @@ final class RecordReading {
                         && fetched.logStart() >= 0
                         && fetched.logStart() <= offset;
                 fromStart &= fetched.logStart() == offset;
+                heldBack |= fetched.heldBack();
                 merge.extend(fetched.partition(), fetched.end());
             }
             if (!intact) {
@@ -175,6 +180,7 @@ final class RecordReading {
         if (ends.size() < from.size() || RecordSource.isWithheld(all, from)) {
             return resolveAndRead();
         }
+        heldBack = all.stream().anyMatch(Fetched::heldBack);
         merge = new RecordMerge(from, ends);
         nextBytes = 2 * FIRST_BYTES;
         List<Fetched> found = all.stream().filter(one -> one.sizeBytes() > 0).toList();
@@ -205,12 +211,21 @@ final class RecordReading {
     }
 
     private CompletableFuture<Response> resolveAndRead() {
-        return inTurn(() -> range(source, query.start(), query.partitions()).thenCompose(range -> {
+        // The high watermarks come first, so that a concurrent append cannot look like an open transaction.
+        return inTurn(() -> source.topic().isView()
+                ? readRange(Map.of())
+                : source.highWatermarks(query.partitions()).thenCompose(this::readRange));
+    }
+
+    private CompletableFuture<Response> readRange(Map<Integer, Long> highWatermarks) {
+        return range(source, query.start(), query.partitions()).thenCompose(range -> {
+            heldBack = range.ends().entrySet().stream()
+                    .anyMatch(end -> end.getValue() < highWatermarks.getOrDefault(end.getKey(), 0L));
             fromStart = range.fromStart();
             warnings.addAll(query.start().warningsAt(range.from()));
             merge = new RecordMerge(range.from(), range.ends());
             return step();
-        }));
+        });
     }
 
     private CompletableFuture<Response> inTurn(Supplier<CompletableFuture<Response>> work) {
@@ -393,6 +408,9 @@ final class RecordReading {
         String epochs = query.epochs().suffix(next);
         if (losses.entrySet().stream().anyMatch(loss -> next.get(loss.getKey()) > loss.getValue())) {
             warnings.add(ScanWarning.RECORDS_LOST);
+        }
+        if (heldBack && merge.atEnd()) {
+            warnings.add(ScanWarning.OPEN_TRANSACTION);
         }
         var coverage = new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings);
         // An ETag has the epoch of its page's last record, which may precede the last fetched batch.

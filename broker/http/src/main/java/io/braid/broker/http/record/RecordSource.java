@@ -67,17 +67,20 @@ public record RecordSource(Client client, TopicImage topic) {
         if (ahead.isEmpty()) {
             return CompletableFuture.completedFuture(stable);
         }
+        return highWatermarks(ahead).thenApply(ends -> {
+            ends.entrySet().stream()
+                    .filter(end -> positions.get(end.getKey()) <= end.getValue())
+                    .forEach(end -> stable.put(end.getKey(), positions.get(end.getKey())));
+            return stable;
+        });
+    }
+
+    CompletableFuture<Map<Integer, Long>> highWatermarks(Collection<Integer> partitions) {
         return listOffsets(
-                        ahead,
-                        IsolationLevel.READ_UNCOMMITTED,
-                        partition -> partition.setTimestamp(LATEST),
-                        response -> OptionalLong.of(response.offset()))
-                .thenApply(ends -> {
-                    ends.entrySet().stream()
-                            .filter(end -> positions.get(end.getKey()) <= end.getValue())
-                            .forEach(end -> stable.put(end.getKey(), positions.get(end.getKey())));
-                    return stable;
-                });
+                partitions,
+                IsolationLevel.READ_UNCOMMITTED,
+                partition -> partition.setTimestamp(LATEST),
+                response -> OptionalLong.of(response.offset()));
     }
 
     /** Returns the offset of the first record at or after a time in each partition, or its end if there is none. */

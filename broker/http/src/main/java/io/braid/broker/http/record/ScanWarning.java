@@ -6,7 +6,7 @@ import java.util.Set;
 
 /** A reason why a scan has not returned every record exactly once. The names are part of the API. */
 enum ScanWarning {
-    OPEN_TRANSACTION("An open transaction holds back the later records of its shard until it ends."),
+    OPEN_TRANSACTION("An open transaction holds back later records until it ends."),
     UNAVAILABLE("Some partitions are unavailable. Their records follow when they have a leader again."),
     PARTITIONS_OMITTED("More than " + RecordQuery.MAX_PARTITIONS
             + " of the partitions have moved, so some are omitted. Select fewer partitions to read them."),

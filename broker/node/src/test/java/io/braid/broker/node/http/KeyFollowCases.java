@@ -86,6 +86,31 @@ abstract class KeyFollowCases extends KeyCases {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, earliest", "1, last:5", "40, earliest"})
+    void lastPageWarnsOfAnOpenTransaction(int partitions, String from) throws Exception {
+        String name = "held-" + topics.incrementAndGet();
+        String records = create(name, partitions, "") + "/records";
+        fill("/v1/topics/" + name, 3, 1, "");
+        assertThat(ok(http.get(records + "?from=" + from)).has("warnings")).isFalse();
+        try (var transaction = openTransaction(name, "b", "undecided")) {
+            ok(http.post(records, "{'value': 'acknowledged', 'partition': 0}"));
+            JsonNode first = ok(http.get(records + "?limit=1"));
+            assertThat(first.has("warnings")).isFalse();
+
+            String cursor = first.get("cursor").asText();
+            for (String start : List.of(cursor + "&limit=1000", from, "latest")) {
+                JsonNode last = ok(http.get(records + "?from=" + start));
+                assertThat(last.get("end").asBoolean()).isTrue();
+                assertThat(last.findValuesAsText("code")).containsExactly("OPEN_TRANSACTION");
+            }
+            transaction.abortTransaction();
+        }
+        Waits.await("the transaction has ended")
+                .until(() -> !ok(http.get(records + "?from=" + from)).has("warnings"));
+        assertThat(values(records + "?from=" + from)).endsWith("acknowledged");
+    }
+
     @Test
     void cursorReportsDeletionsAndIsBoundToItsKeyAndTopic() throws Exception {
         String topic = create("follow-bound", 4, PLACED);
