@@ -12,7 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param message the reason for the error, or null
  * @param badRecord the index of the first invalid record in the batch
- * @param endOffset the partition's end offset, if it is not the expected one
+ * @param endOffset the partition's end offset if it is not the expected one, or the end of the batch that has a reused id
  * @param version the key's version after a conditional append or its conflict
  * @param stream the status if the stream's state kept the batch from being stored
  * @param unmet the current versions of the {@link Write#keys} that caused a conflict, by their index

@@ -208,7 +208,7 @@ final class PartitionProduce extends ResolvedPartition {
                         .orElse(-1);
     }
 
-    /** Returns the partition's end offset if it is not the expected one, or else -1. */
+    /** Returns {@link WriteResult#endOffset}, or else -1. */
     long actualEnd() {
         return append == null
                 ? -1

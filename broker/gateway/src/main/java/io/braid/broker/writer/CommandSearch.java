@@ -27,7 +27,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  * queries the partitions that earlier placements would have chosen. Owned by the sender's loop.
  */
 public final class CommandSearch {
-    static final int MAX_QUERIES = 1_000;
+    public static final int MAX_QUERIES = 1_000;
     private static final List<SimpleRecord> PLACEHOLDER = List.of(new SimpleRecord(0, new byte[0]));
 
     private final SharedWriter writer;
@@ -102,11 +102,15 @@ public final class CommandSearch {
                             + " partitions; send fewer keys in one request");
         }
         for (PartitionGroup group : groups) {
-            Append query =
-                    Append.of(group.topic(), group.partition(), PLACEHOLDER).with(StreamChange.QUERY);
-            queries.put(group, writer.append(from, query, group.idIn(id), OptionalInt.empty()));
+            queries.put(group, query(writer, from, group.topic(), group.partition(), group.idIn(id)));
         }
         return Futures.all(List.copyOf(queries.values())).thenApply(done -> decide());
+    }
+
+    static CompletableFuture<WriteResult> query(
+            SharedWriter writer, Sender from, TopicImage topic, int partition, CommandId id) {
+        return writer.append(
+                from, Append.of(topic, partition, PLACEHOLDER).with(StreamChange.QUERY), id, OptionalInt.empty());
     }
 
     private Optional<KeysAppended> decide() {

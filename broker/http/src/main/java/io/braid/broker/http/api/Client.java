@@ -250,6 +250,11 @@ public final class Client implements RequestSender, AutoCloseable {
         scope.ifPresent(granted -> TokenGuard.require(granted, operation, topic, Optional.of(key)));
     }
 
+    /** Rejects the holder of a token that does not cover a topic in the body. */
+    public void requireScope(String topic) {
+        scope.ifPresent(granted -> TokenGuard.requireTopic(granted, topic));
+    }
+
     /** Charges the batches of later scans when they arrive, before they wait for a thread. An {@link HttpError} fails the scan. */
     public void chargeScans(LongConsumer charge) {
         scanMemory = charge;

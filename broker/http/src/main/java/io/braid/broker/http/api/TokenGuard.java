@@ -155,7 +155,7 @@ public record TokenGuard(Cluster cluster, UnaryOperator<String> streamTopics, Ho
         }
     }
 
-    private static void requireTopic(TokenScope scope, String topic) {
+    static void requireTopic(TokenScope scope, String topic) {
         if (!scope.coversTopic(topic)) {
             throw denied("the topic " + topic);
         }

@@ -54,17 +54,17 @@ record AtomicWriting(Call call, SharedWriter writer, List<KeyWrite> keys, Option
                     if (!error.status().equals(HttpResponseStatus.PRECONDITION_FAILED)) {
                         throw error;
                     }
-                    return onLoop(() -> writer.find(call.client().sender(), keys, id.orElseThrow()))
+                    return onLoop(call, () -> writer.find(call.client().sender(), keys, id.orElseThrow()))
                             .thenApply(found -> toKeyResponse(found.orElseThrow(() -> error)));
                 });
     }
 
     private CompletableFuture<KeysAppended> append() {
-        return onLoop(() -> writer.append(call.client().sender(), keys, id, new KeySource(call)::read));
+        return onLoop(call, () -> writer.append(call.client().sender(), keys, id, new KeySource(call)::read));
     }
 
     /** Fails with an {@link HttpError}. */
-    private <T> CompletableFuture<T> onLoop(Supplier<CompletableFuture<T>> step) {
+    static <T> CompletableFuture<T> onLoop(Call call, Supplier<CompletableFuture<T>> step) {
         return call.client().onLoop(step).exceptionally(failure -> {
             if (!(Errors.maybeUnwrapException(failure) instanceof ApiException cause)) {
                 throw new CompletionException(failure);

@@ -126,7 +126,9 @@ final class IdempotencyKey {
                 HttpResponseStatus.UNPROCESSABLE_ENTITY,
                 "IDEMPOTENCY_KEY_REUSED",
                 "this " + Route.IDEMPOTENCY_KEY
-                        + " was already used for other keys or records; use a new id for each command");
+                        + " has already stored records that do not match this request. A retry also fails if its elements,"
+                        + " records or JSON fields have another order, or if one of its topics was re-created. Find the"
+                        + " stored records with POST /v1/append/search, and use a new id only for a different command");
     }
 
     private void add(String text) {

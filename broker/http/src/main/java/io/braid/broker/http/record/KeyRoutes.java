@@ -71,7 +71,8 @@ record KeyRoutes(
                 new Route("POST", TOPIC + "/keys", RecordEncoder.PARAMETERS, this::append, query -> true)
                         .needs(Permission.WRITE_KEYS)
                         .withIdempotency(),
-                new AppendRoute(cluster, schemas, bodies, writer).route());
+                new AppendRoute(cluster, schemas, bodies, writer).route(),
+                new IdSearchRoute(cluster, writer).route());
     }
 
     /** Returns the parameters that format records, and some others. */

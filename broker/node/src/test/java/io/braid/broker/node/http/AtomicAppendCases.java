@@ -8,6 +8,7 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import io.braid.broker.writer.CommandSearch;
 import io.braid.protocol.keys.KeyRequirement;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -366,5 +367,44 @@ abstract class AtomicAppendCases extends KeyCases {
         assertThat(append(items).text()).contains("1 to 100 objects");
         assertThat(ok(append(Arrays.copyOf(items, KeyRequirement.MAX_KEYS))).get("appends"))
                 .hasSize(KeyRequirement.MAX_KEYS);
+    }
+
+    private Reply search(String id, String topics) throws Exception {
+        return http.post("/v1/append/search", "{'topics': " + topics + "}", ID, id);
+    }
+
+    @Test
+    void searchFindsTheRecordsOfAReorderedRetry() throws Exception {
+        String t = topic("searched", 4);
+        String[] items = {item(t, "a", "", 1, 2), item(t, "d", "", 3)};
+        JsonNode first = ok(command("one", items)).get("appends");
+        ok(command("two", items));
+
+        assertThat(command("one", items[1], items[0]).text()).contains("another order", "re-created");
+        assertThat(ok(search("one", "['" + t + "']")).get("positions"))
+                .map(one -> one.get("partition") + ":" + one.get("offset"))
+                .containsExactlyInAnyOrder(
+                        first.get(0).get("partition") + ":1", first.get(1).get("partition") + ":0");
+        assertThat(ok(search("three", "['" + t + "']")).get("positions")).isEmpty();
+        for (String invalid : List.of("[]", "[1]", "'" + t + "'")) {
+            assertThat(search("one", invalid).status()).isEqualTo(400);
+        }
+        assertThat(search("one", "['missing']").status()).isEqualTo(404);
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Partitions in one search for an id",
+            value = CommandSearch.MAX_QUERIES,
+            unit = "partitions",
+            error = "HTTP 400")
+    void limitsThePartitionsOfASearch() throws Exception {
+        String widest = topic("wide", CommandSearch.MAX_QUERIES);
+        Reply beyond = search("one", "['" + widest + "', '" + topic("wide", 1) + "']");
+
+        assertThat(beyond.status()).isEqualTo(400);
+        assertThat(beyond.text()).contains("1001 partitions");
+        assertThat(ok(search("one", "['" + widest + "']")).get("positions")).isEmpty();
     }
 }

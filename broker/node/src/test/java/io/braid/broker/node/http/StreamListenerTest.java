@@ -315,6 +315,16 @@ class StreamListenerTest {
             assertThat(other.status()).isEqualTo(200);
             assertThat(other.json().has("duplicate")).isFalse();
         }
+        assertThat(search(claims, "ledger").json().path("positions")).isNotEmpty();
+        assertThat(search(claims.replace("ann", "eve"), "ledger").json().get("positions"))
+                .isEmpty();
+        assertThat(search(claims, "other").error()).isEqualTo("INSUFFICIENT_SCOPE");
+        assertThat(search(claims.replace("chat.1", "other"), "other").error()).isEqualTo("TOPIC_AUTHORIZATION_FAILED");
+    }
+
+    private TestHttpClient.Reply search(String claims, String topic) throws Exception {
+        String path = "/v1/append/search?access_token=" + token("alice", claims);
+        return http.post(path, "{'topics':['" + topic + "']}", "idempotency-key", "1");
     }
 
     private TestHttpClient.Reply append(String key, String claims, String body) throws Exception {

@@ -23,7 +23,10 @@ final class CommandCheck {
             reject(append, KeyCondition.UNDECIDED, "an earlier attempt of this append is still running", false, store);
         } else if (digest
                 != BatchHeader.baseSequence(append.batch(), append.batch().position())) {
-            reject(append, CommandId.REUSED, "the id was already used for other records", false, store);
+            String message = "the id was already used for other records";
+            long end = producers.lastOffset(known) + 1;
+            append.decided(
+                    new Precondition.Verdict(CommandId.REUSED, message, true, false, end, null), store.nextLsn());
         } else {
             append.staged(row, producers.lastOffset(known) - delta);
             append.repeats(producers.commandTimestampMs(known));

@@ -16,7 +16,7 @@ public sealed interface Precondition permits StreamCheck, KeyCheck, EndCheck {
      * @param error NONE for a duplicate or a query
      * @param awaitsCommit whether the result depends on entries that may be uncommitted
      * @param behindClient whether the client expects entries that this leader lacks, which a newer leader could explain
-     * @param endOffset the partition's end offset if that was the condition, or else -1
+     * @param endOffset the partition's end offset if that was the condition, the end of the batch that has a reused id, or else -1
      * @param stream the status if the stream's state has decided, or else null
      */
     record Verdict(
