@@ -3,7 +3,7 @@ from dataclasses import replace
 from typing import assert_type
 
 import pytest
-from braid import Aggregate, BraidError, Client, Decision, Snapshots
+from braid import Aggregate, BraidError, Client, Commit, Decision, Snapshots
 from support import Declined, Proxy, accounts_in, new_topic, transfer, values
 
 
@@ -71,10 +71,37 @@ def test_repeated_command_is_a_duplicate_whatever_it_decides(client: Client, top
     ]
     for command in repeats:
         commit = client.decide(command, id="rent")
-        assert (commit.duplicate, commit.appends[0].offset) == (True, first.appends[0].offset)
+        assert (commit.duplicate, commit.appends[0].offset) == (True, first.appends[-1].offset)
     with pytest.raises(Declined):
         client.decide(transfer(accounts, "ann", "bob", 95), id="holiday")
     assert (first.duplicate, client.get(accounts, "ann").state) == (False, 90)
+
+
+def test_repeat_with_other_keys_has_all_positions_of_the_first_call(client: Client) -> None:
+    orders, outbox = accounts_in(new_topic(client, 4)), accounts_in(new_topic(client))
+
+    def order(decision: Decision) -> None:
+        if decision.load(orders, "a"):
+            raise Declined
+        for aggregate, key in (orders, "a"), (orders, "d"), (outbox, "a"):
+            decision.append(aggregate, key, {"amount": 1}, {"amount": 1})
+
+    def positions(commit: Commit) -> set[tuple[str, int, int]]:
+        return {(one.topic, one.partition, one.offset) for one in commit.appends}
+
+    first = client.decide(order, id="order")
+    assert len(positions(first)) == 3  # With four partitions, the keys a, c and d have different ones.
+    for command in order, lambda decision: decision.append(orders, "c", {"amount": 1}):
+        repeat = client.decide(command, id="order", topics=[outbox.topic])
+        assert (repeat.duplicate, positions(repeat)) == (True, positions(first))
+    assert client.load(orders.topic, "c").records == []
+
+
+def test_invalid_id_or_header_value_is_named(client: Client) -> None:
+    with pytest.raises(TypeError, match="the id 17 is not a string"):
+        client.decide(lambda _: None, id=17)  # type: ignore[arg-type]
+    with pytest.raises(ValueError, match="header customer is empty"):
+        client.by_header("orders", "customer", "")
 
 
 def test_key_without_a_version_is_not_written_unconditionally(client: Client) -> None:
@@ -115,15 +142,22 @@ def test_erasure_covers_snapshots_even_during_a_load(client: Client, topic: str,
     assert [receipt["topic"] for receipt in client.erase(accounts, "ann")] == [topic, snapshots.topic]
     assert client.load(snapshots.topic, "ann").records == []
 
-    def erase_once(request: bytes) -> None:
-        if request.startswith(b"POST /v1/append"):
-            proxy.before_request = lambda _: None
+    def erase_before_the_state(request: bytes) -> None:
+        if b'"state"' in request:
             client.erase(accounts, "bob")
 
-    proxy.before_request = erase_once
+    proxy.before_request = erase_before_the_state
     with Client(proxy.url) as late:
         late.get(accounts, "bob")
-    assert values(client.load(snapshots.topic, "bob"))[-1] is None
+    assert client.load(snapshots.topic, "bob").records == []
+
+    def erase_during_the_replay(state: int, _: object) -> int:
+        client.erase(accounts, "ann")
+        return state
+
+    client.append(topic, "ann", {"amount": 1})
+    client.get(replace(accounts, evolve=erase_during_the_replay), "ann")
+    assert client.load(snapshots.topic, "ann").records == []
 
 
 def test_state_that_json_would_change_needs_a_conversion(client: Client, topic: str) -> None:

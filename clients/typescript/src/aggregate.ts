@@ -1,12 +1,12 @@
 // The definition of an entity's state, and its snapshots.
 import type { Client } from './client.js';
-import { BraidError, IncompleteHistory } from './errors.js';
-import { appendJson, type Key, type StoredRecord, type Value } from './model.js';
+import { BraidError, Conflict, IncompleteHistory } from './errors.js';
+import { appendJson, type History, type Key, type StoredRecord, type Value } from './model.js';
 import type { Session } from './session.js';
 
 /** Stores a key's state whenever a load has replayed enough events. */
 export interface Snapshots<State> {
-  /** Needs `key.index=true`, should be compacted, and serves one aggregate. */
+  /** Needs `key.index=true`, and `key.partitioner` unless it has one partition. Should be compacted, and serves one aggregate. */
   topic: string;
   /** The number of events. The default is 100. */
   every?: number;
@@ -53,20 +53,26 @@ export async function loadEntity<State, Event extends Value>(
 ): Promise<Entity<State>> {
   const { topic, snapshots, allowPartial } = aggregate;
   const revision = snapshots?.revision ?? 1;
-  const stored = snapshots && (await client.load<Snapshot>(snapshots.topic, key, { after: 'last:1', allowPartial: true })).records.at(-1)?.value;
-  const snapshot = stored?.topic === topic && stored.revision === revision ? stored : undefined;
+  const stored = snapshots && (await client.load<Snapshot>(snapshots.topic, key, { after: 'last:1', allowPartial: true }));
+  const latest = stored?.records.at(-1)?.value;
+  const snapshot = latest?.topic === topic && latest.revision === revision ? latest : undefined;
   const recent = snapshot && (await loadSince(client, topic, key, snapshot.cursor));
   const { records, version, cursor, partial } = recent ?? (await client.load(topic, key, { allowPartial }));
   const start = !recent ? aggregate.initial() : snapshots?.restore ? snapshots.restore(snapshot.state as never) : (snapshot.state as State);
   const state = replay(aggregate, start, records.map(record => record.value));
-  let outdated = snapshot && !recent;
+  let next: Snapshot | null = null;
   if (snapshots && records.length >= (snapshots.every ?? 100) && !partial) {
-    const saved = snapshots.save ? snapshots.save(state) : state;
-    if (!isJson(saved)) throw new TypeError(`a snapshot in ${snapshots.topic} would change the state; define save and restore`);
-    await writeSnapshot(session, snapshots.topic, key, { topic, revision, cursor, state: saved });
-    outdated = !(await loadSince(client, topic, key, cursor)); // An erasure since the load may have missed this snapshot.
+    next = { topic, revision, cursor, state: snapshots.save ? snapshots.save(state) : state };
+    if (!isJson(next.state)) throw new TypeError(`a snapshot in ${snapshots.topic} would change the state; define save and restore`);
   }
-  if (snapshots && outdated) await writeSnapshot(session, snapshots.topic, key, null);
+  if (snapshots && stored && (next || (snapshot && !recent))) {
+    try {
+      await replaceSnapshot(client, session, snapshots.topic, key, stored, next);
+    } catch (error) { // The state is correct without it. A conflict means that another load or an erasure came first.
+      if (!(error instanceof BraidError)) throw error;
+      if (!(error instanceof Conflict)) console.warn(`braid: cannot store a snapshot in ${snapshots.topic}: ${error.message}`);
+    }
+  }
   return { state, version, cursor, partial, replayed: records };
 }
 
@@ -80,13 +86,25 @@ async function loadSince(client: Client, topic: string, key: Key, after: string)
   }
 }
 
-async function writeSnapshot(session: Session, topic: string, key: Key, snapshot: Snapshot | null) {
-  try {
-    await session.request('POST', '/v1/append', { appends: [appendJson({ topic, key, values: [snapshot] })] }, { retryForMs: 0 });
-  } catch (error) { // The state is correct without it, and the next load tries again.
-    if (!(error instanceof BraidError)) throw error;
-    console.warn(`braid: cannot store a snapshot in ${topic}: ${error.message}`);
+/** Writes only if the snapshot's key is unchanged, so that an erasure since the last check of the events rejects the write. */
+async function replaceSnapshot(client: Client, session: Session, topic: string, key: Key, stored: History, snapshot: Snapshot | null) {
+  let ifVersion = stored.version;
+  const write = async (value: Snapshot | null) => {
+    if (ifVersion === undefined) throw new BraidError('NO_VERSION', 'its keys have no version; set key.partitioner on the topic');
+    const body = { appends: [appendJson({ topic, key, values: [value], ifVersion })] };
+    ifVersion = (await session.request<{ appends: { version?: string }[] }>('POST', '/v1/append', body, { retryForMs: 0 })).appends[0]?.version;
+  };
+  const isValid = async () => snapshot !== null && (await loadSince(client, snapshot.topic, key, snapshot.cursor)) !== undefined;
+
+  if (stored.records.length === 0) { // An erasure does not change the version of a key without records.
+    if (!(await isValid())) return;
+    await write(null);
   }
+  if (await isValid()) {
+    await write(snapshot);
+    if (await isValid()) return; // An erasure that is in progress can miss the write.
+  }
+  await write(null);
 }
 
 function isJson(value: unknown): boolean {

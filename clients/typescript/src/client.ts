@@ -58,6 +58,7 @@ export class Client {
 
   /** Returns the records that have a header value, like `load`. The topic's `key.index.headers` must name the header. */
   async byHeader<V = unknown>(topic: string, name: string, value: Key, options: ReadOptions = {}): Promise<History<V>> {
+    if (value.length === 0) throw new TypeError(`the value of header ${name} is empty; a read by header needs at least one byte`);
     return this.#history(path('topics', topic, 'headers', name, value), undefined, `${String(value)} in ${topic}`, options);
   }
 
@@ -118,7 +119,7 @@ export class Client {
   }
 
   async #commit(appends: AppendJson[], id = crypto.getRandomValues(new Uint8Array(16)).toHex()): Promise<Commit> {
-    if (!/^[!-~]+$/.test(id)) throw new TypeError(`the id "${id}" cannot be sent in a header; use visible ASCII characters without spaces`);
+    checkId(id);
     type Result = { appends: (Omit<Appended, 'key'> & { key: KeyJson })[]; duplicate?: boolean };
     const response = await this.#session.request<Result>('POST', '/v1/append', { appends }, { id });
     const written = response.appends.filter((_, index) => appends[index]?.records).map(result => ({ ...result, key: decode(result.key) }));
@@ -136,27 +137,38 @@ export class Client {
    * Runs a command, and stores its events atomically if no key that it has loaded has changed. Otherwise runs it again.
    *
    * The command must have no side effects, and declines by throwing or by appending nothing.
-   * With the same `id`, you can repeat the call for a day. If the first call has stored events, the result is a duplicate.
+   * With the same `id`, you can repeat the call for a day. The result is a duplicate if the first call has stored events
+   * in a topic that the repeat uses. Name in `topics` any topic that only some runs of the command use.
    */
-  async decide(command: (decision: Decision) => unknown, { id }: { id?: string } = {}): Promise<Commit> {
+  async decide(command: (decision: Decision) => unknown, { id, topics = [] }: { id?: string; topics?: readonly string[] } = {}): Promise<Commit> {
+    if (id !== undefined) checkId(id);
     const backoff = this.#session.backoff();
     for (;;) {
-      const attempt = new Attempt(this, id);
+      const attempt = new Attempt(this);
       try {
         await command(attempt);
-        if (attempt.hasNewEvents) return await this.#commit(attempt.appends, id);
+        const earlier = await this.#earlierCommit(id, attempt, topics);
+        if (earlier) return earlier;
+        return attempt.appends.some(append => append.records) ? await this.#commit(attempt.appends, id) : { appends: [], duplicate: false };
       } catch (error) {
         if (error instanceof Conflict) {
           await backoff.pauseOrThrow(error);
           continue;
         }
         const unrelated = error instanceof BraidError && error.code !== 'IDEMPOTENCY_KEY_REUSED';
-        const earlier = unrelated ? undefined : await attempt.earlierCommit();
+        const earlier = unrelated ? undefined : await this.#earlierCommit(id, attempt, topics);
         if (earlier) return earlier;
         throw error;
       }
-      return (await attempt.earlierCommit()) ?? { appends: [], duplicate: false };
     }
+  }
+
+  /** Searches all partitions, because a repeated command sees its own effect, and may decline or choose other keys. */
+  async #earlierCommit(id: string | undefined, attempt: Attempt, topics: readonly string[]): Promise<Commit | undefined> {
+    const names = [...new Set(attempt.appends.map(append => append.topic).concat(topics))];
+    if (id === undefined || names.length === 0) return undefined;
+    const { positions } = await this.#session.request<{ positions: Omit<Appended, 'key'>[] }>('POST', '/v1/append/search', { topics: names }, { id });
+    return positions.length > 0 ? { appends: positions.map(position => ({ ...position, key: null })), duplicate: true } : undefined;
   }
 
   /**
@@ -263,6 +275,11 @@ export class Client {
       await this.#session.request('POST', path('queues', group, action), { receipts: members.map(delivery => delivery.receipt) });
     }
   }
+}
+
+function checkId(id: unknown) {
+  if (typeof id !== 'string') throw new TypeError(`the id ${String(id)} is not a string; convert it with String()`);
+  if (!/^[!-~]+$/.test(id)) throw new TypeError(`the id "${id}" cannot be sent in a header; use visible ASCII characters without spaces`);
 }
 
 function escape(key: Key): string {

@@ -63,7 +63,10 @@ export interface Appended {
   partial?: boolean;
 }
 
-/** The keys that received records. `duplicate` means that an earlier request with the same id has stored them. */
+/**
+ * The keys that received records. `duplicate` means that an earlier request with the same id has stored them.
+ * A duplicate of `decide` can instead have the last position in each written partition, without keys or versions.
+ */
 export interface Commit {
   appends: Appended[];
   duplicate: boolean;

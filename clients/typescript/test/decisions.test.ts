@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Aggregate, Client, type Decision } from 'braid-client';
+import { type Aggregate, Client, type Commit, type Decision } from 'braid-client';
 import { type Accounts, accountsIn, client, indexed, newTopic, startProxy, transfer, values } from './support.ts';
 
 async function funded(amount: number, partitions = 1) {
@@ -9,6 +9,7 @@ async function funded(amount: number, partitions = 1) {
   return accounts;
 }
 
+const positions = (commit: Commit) => new Set(commit.appends.map(one => `${one.topic} ${one.partition} ${one.offset}`));
 const balance = async (accounts: Accounts, key: string) => (await client.get(accounts, key)).state;
 
 test('concurrent transfers with lost responses apply once, and cannot overdraw', async () => {
@@ -52,10 +53,41 @@ test('a repeated command is a duplicate, whatever it decides', async () => {
     (decision: Decision) => decision.load(accounts, 'ann'),
   ]) {
     const { duplicate, appends } = await client.decide(command, { id: 'rent' });
-    assert.deepEqual([duplicate, appends[0]?.offset], [true, first.appends[0]?.offset]);
+    assert.deepEqual([duplicate, appends[0]?.offset], [true, first.appends.at(-1)?.offset]);
   }
   await assert.rejects(client.decide(transfer(accounts, 'ann', 'bob', 95), { id: 'holiday' }), /declined/);
   assert.deepEqual([first.duplicate, await balance(accounts, 'ann')], [false, 90]);
+});
+
+test('a repeat with other keys has all positions of the first call', async () => {
+  const [orders, outbox] = [accountsIn(await newTopic(4)), accountsIn(await newTopic())];
+  const order = async (decision: Decision) => {
+    if (await decision.load(orders, 'a')) throw new Error('declined');
+    for (const [aggregate, key] of [[orders, 'a'], [orders, 'd'], [outbox, 'a']] as const) decision.append(aggregate, key, { amount: 1 });
+  };
+  const first = await client.decide(order, { id: 'order' });
+  assert.equal(positions(first).size, 3); // With four partitions, the keys a, c and d have different ones.
+  for (const command of [order, (decision: Decision) => decision.append(orders, 'c', { amount: 1 })]) {
+    const repeat = await client.decide(command, { id: 'order', topics: [outbox.topic] });
+    assert.deepEqual([repeat.duplicate, positions(repeat)], [true, positions(first)]);
+  }
+  assert.deepEqual(values(await client.load(orders.topic, 'c')), []);
+});
+
+test('an invalid id or header value is named', async () => {
+  await assert.rejects(client.decide(() => {}, { id: 17 as never }), /the id 17 is not a string/);
+  await assert.rejects(client.byHeader('orders', 'customer', ''), /header customer is empty/);
+});
+
+test('a load that overlaps an erasure stores no snapshot', async () => {
+  for (const moment of ['?from=', '"state"']) {
+    using proxy = await startProxy();
+    const snapshots = { topic: await newTopic(), every: 1 };
+    const accounts = { ...(await funded(5)), snapshots };
+    proxy.beforeRequest = request => request.includes(moment) && !request.includes('from=last') && client.erase(accounts, 'ann');
+    assert.equal((await new Client(proxy.url).get(accounts, 'ann')).state, 5);
+    assert.deepEqual(values(await client.load(snapshots.topic, 'ann')), []);
+  }
 });
 
 test('a snapshot replaces the replay until it is outdated or erased', async () => {

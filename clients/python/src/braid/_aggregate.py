@@ -17,7 +17,8 @@ def _unchanged(value: Any) -> Any:
 class Snapshots:
     """Stores a key's state in `topic` whenever a load has replayed at least `every` events.
 
-    The topic needs `key.index=true`, should be compacted, and serves one aggregate. Change `revision` when `evolve` changes.
+    The topic needs `key.index=true`, and `key.partitioner` unless it has one partition. It should be compacted, and serves one aggregate.
+    Change `revision` when `evolve` changes.
     `save` and `restore` convert a state that is not plain JSON.
     """
 

@@ -81,7 +81,7 @@ class Client:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def decide(self, command: Callable[[Decision], object], *, id: str | None = None) -> Commit:
+    def decide(self, command: Callable[[Decision], object], *, id: str | None = None, topics: Sequence[str] = ()) -> Commit:
         """Runs a command until its events are stored; see `AsyncClient.decide`."""
 
         async def run(decision: AsyncDecision) -> None:
@@ -89,7 +89,7 @@ class Client:
                 result.close()
                 raise TypeError("the command is asynchronous; use AsyncClient")
 
-        return _finish(self._inner.decide(run, id=id))
+        return _finish(self._inner.decide(run, id=id, topics=topics))
 
     close = _call(AsyncClient.close)
     request = _call(AsyncClient.request)

@@ -10,14 +10,13 @@ from ssl import SSLContext
 from typing import Any, Self, Unpack
 from urllib.parse import quote, urlencode
 
-from ._aggregate import Aggregate, Entity, Snapshots
+from ._aggregate import Aggregate, Entity
 from ._errors import BraidError, Conflict, IncompleteHistory, Unavailable
 from ._model import Append, Appended, Commit, Delivery, Headers, History, Json, Key, ListedKey, Page, Record, Value, decode, encode, new_record
 from ._session import Options, Session
 from ._transport import Transport
 lazy from ._async_transport import AsyncTransport
 
-_COMMAND_HEADER = "braid.command"
 _ID = re.compile("[!-~]+")
 # Each of these flags invalidates the cursor of a history.
 _BROKEN_CURSOR = {"erased": "ERASED", "overtaken": "RECORDS_DELETED", "logTruncated": "LOG_TRUNCATED"}
@@ -68,6 +67,8 @@ class AsyncClient:
 
     async def by_header(self, topic: str, name: str, value: Key, *, after: str | None = None, allow_partial: bool = False) -> History:
         """Returns the records that have a header value, like `load`. The topic's `key.index.headers` must name the header."""
+        if not value:
+            raise ValueError(f"the value of header {name} is empty; a read by header needs at least one byte")
         return await self._history(_path("topics", topic, "headers", name, value), None, after, allow_partial, topic, value)
 
     async def _history(self, path: str, body: Json | None, after: str | None, allow_partial: bool, topic: str, key: Key) -> History:
@@ -131,8 +132,7 @@ class AsyncClient:
         return await self._commit([append.to_json() for append in appends], id)
 
     async def _commit(self, appends: list[Json], id: str | None) -> Commit:
-        if id is not None and not _ID.fullmatch(id):
-            raise ValueError(f"the id {id!r} cannot be sent in a header; use visible ASCII characters without spaces")
+        _check_id(id)
         response = await self._session.request("POST", "/v1/append", {"appends": appends}, id=id or os.urandom(16).hex())
         written = [
             Appended(result["topic"], decode(result["key"]), result["partition"], result["offset"], result.get("version"), result.get("partial", False))
@@ -146,7 +146,9 @@ class AsyncClient:
     async def get[State](self, aggregate: Aggregate[State], key: Key) -> Entity[State]:
         """Returns the current state of a key. Starts from its snapshot if that is valid, and stores a new one when it is due."""
         snapshots = aggregate.snapshots
-        snapshot = await self._read_snapshot(snapshots, aggregate.topic, key) if snapshots else None
+        stored = await self.load(snapshots.topic, key, after="last:1", allow_partial=True) if snapshots else None
+        latest = stored.records[-1].value if stored and stored.records else None
+        snapshot = latest if snapshots and snapshots.matches(aggregate.topic, latest) else None
         history = await self._load_since(aggregate.topic, key, snapshot["cursor"]) if snapshot else None
         outdated = snapshot is not None and history is None
         if snapshots and snapshot and history:
@@ -154,12 +156,15 @@ class AsyncClient:
         else:
             state, history = aggregate.new_state(), await self.load(aggregate.topic, key, allow_partial=aggregate.allow_partial)
         state = aggregate.replay(state, (record.value for record in history.records))
-        if snapshots and len(history.records) >= snapshots.every and not history.partial:
-            await self._write_snapshot(snapshots, key, snapshots.to_json(aggregate.topic, state, history.cursor))
-            # An erasure since the load may have missed this snapshot.
-            outdated = await self._load_since(aggregate.topic, key, history.cursor) is None
-        if snapshots and outdated:
-            await self._write_snapshot(snapshots, key, None)
+        if snapshots and stored:
+            due = len(history.records) >= snapshots.every and not history.partial
+            try:
+                if due or outdated:
+                    await self._replace_snapshot(snapshots.topic, key, stored, snapshots.to_json(aggregate.topic, state, history.cursor) if due else None)
+            except Conflict:  # Another load or an erasure came first.
+                pass
+            except BraidError as error:  # The state is correct without it, and the next load tries again.
+                _log.warning("cannot store a snapshot in %s: %s", snapshots.topic, error)
         return Entity(state, history.version, history.cursor, history.partial, history.records)
 
     async def _load_since(self, topic: str, key: Key, cursor: str) -> History | None:
@@ -169,38 +174,64 @@ class AsyncClient:
         except IncompleteHistory:
             return None
 
-    async def _read_snapshot(self, snapshots: Snapshots, topic: str, key: Key) -> Json | None:
-        records = (await self.load(snapshots.topic, key, after="last:1", allow_partial=True)).records
-        return records[-1].value if records and snapshots.matches(topic, records[-1].value) else None
+    async def _replace_snapshot(self, topic: str, key: Key, stored: History, snapshot: Json | None) -> None:
+        """Writes only if the snapshot's key is unchanged, so that an erasure since the last check of the events rejects the write."""
+        version = stored.version
 
-    async def _write_snapshot(self, snapshots: Snapshots, key: Key, snapshot: Json | None) -> None:
-        try:
-            await self._session.request("POST", "/v1/append", {"appends": [Append(snapshots.topic, key, [snapshot]).to_json()]}, retry_for=0)
-        except BraidError as error:  # The state is correct without it, and the next load tries again.
-            _log.warning("cannot store a snapshot in %s: %s", snapshots.topic, error)
+        async def write(value: Json | None) -> None:
+            nonlocal version
+            if version is None:
+                raise BraidError("NO_VERSION", "its keys have no version; set key.partitioner on the topic")
+            body = {"appends": [Append(topic, key, [value], if_version=version).to_json()]}
+            version = (await self._session.request("POST", "/v1/append", body, retry_for=0))["appends"][0].get("version")
 
-    async def decide(self, command: Callable[[AsyncDecision], Awaitable[object]], *, id: str | None = None) -> Commit:
+        async def is_valid() -> bool:
+            return snapshot is not None and await self._load_since(snapshot["topic"], key, snapshot["cursor"]) is not None
+
+        if not stored.records:  # An erasure does not change the version of a key without records.
+            if not await is_valid():
+                return
+            await write(None)
+        if await is_valid():
+            await write(snapshot)
+            if await is_valid():  # An erasure that is in progress can miss the write.
+                return
+        await write(None)
+
+    async def decide(self, command: Callable[[AsyncDecision], Awaitable[object]], *, id: str | None = None, topics: Sequence[str] = ()) -> Commit:
         """Runs a command, and stores its events atomically if no key that it has loaded has changed. Otherwise runs it again.
 
         The command must have no side effects, and declines by raising an exception or by appending nothing.
-        With the same `id`, you can repeat the call for a day. If the first call has stored events, the result is a duplicate.
+        With the same `id`, you can repeat the call for a day. The result is a duplicate if the first call has stored events
+        in a topic that the repeat uses. Name in `topics` any topic that only some runs of the command use.
         """
+        _check_id(id)
+        if isinstance(topics, str):
+            raise TypeError(f"the topics are {topics!r}; pass a list of names")
         backoff = self._session.backoff()
         while True:
-            decision = AsyncDecision(self, id)
+            decision = AsyncDecision(self)
             try:
                 await command(decision)
-                if not decision._earlier and any("records" in append for append in decision._appends.values()):
-                    return await self._commit(list(decision._appends.values()), id)
+                if earlier := await self._earlier_commit(id, decision, topics):
+                    return earlier
+                appends = list(decision._appends.values())
+                return await self._commit(appends, id) if any("records" in append for append in appends) else Commit([])
             except Conflict as conflict:
                 await backoff.pause_or_raise(conflict)
-                continue
             except Exception as error:
                 unrelated = isinstance(error, BraidError) and error.code != "IDEMPOTENCY_KEY_REUSED"
-                if not unrelated and (earlier := await decision._earlier_commit()):
+                if not unrelated and (earlier := await self._earlier_commit(id, decision, topics)):
                     return earlier
                 raise
-            return await decision._earlier_commit() or Commit([])
+
+    async def _earlier_commit(self, id: str | None, decision: AsyncDecision, topics: Sequence[str]) -> Commit | None:
+        """Searches all partitions, because a repeated command sees its own effect, and may decline or choose other keys."""
+        names = sorted({*topics, *(topic for topic, _ in decision._appends)})
+        if id is None or not names:
+            return None
+        positions = (await self._session.request("POST", "/v1/append/search", {"topics": names}, id=id))["positions"]
+        return Commit([Appended(one["topic"], None, one["partition"], one["offset"]) for one in positions], duplicate=True) if positions else None
 
     async def erase(self, source: str | Aggregate[Any], key: Key, *keys: Key, tombstone: bool = False, deadline: str | None = None) -> list[Json]:
         """Permanently erases keys of a topic, or of an aggregate and its snapshots, and returns a receipt per topic. Needs the admin port.
@@ -289,44 +320,33 @@ class AsyncClient:
 class AsyncDecision:
     """One attempt of a command. Each key that it loads becomes a condition of its append."""
 
-    def __init__(self, client: AsyncClient, id: str | None) -> None:
+    def __init__(self, client: AsyncClient) -> None:
         self._client = client
-        self._id = id
         self._appends: dict[tuple[str, bytes], Json] = {}
-        # A node recognizes an id only in the partitions that it writes, but a repeated command may choose other keys.
-        self._earlier: dict[tuple[str, bytes], Appended] = {}
 
     async def load[State](self, aggregate: Aggregate[State], key: Key) -> State:
         """Returns the state of a key, including the events that this attempt has appended."""
         entity = await self._client.get(aggregate, key)
         if entity.version is None:
             raise BraidError("NO_VERSION", f"the key {key!r} in {aggregate.topic} has no version; set key.partitioner on the topic")
-        self._note_own_events(aggregate.topic, key, entity.replayed)
         append = self._append(aggregate.topic, key)
         append.setdefault("ifVersion", entity.version)
         return aggregate.replay(entity.state, (decode(record["value"]) for record in append.get("records", ())))
 
     def append(self, aggregate: Aggregate[Any], key: Key, *events: Value, headers: Headers | None = None) -> None:
         """Adds events, which the client stores when the command returns."""
-        if self._id is not None:
-            headers = {**(headers or {}), _COMMAND_HEADER: self._id}
         for event in events:
             self._append(aggregate.topic, key).setdefault("records", []).append(copy.deepcopy(new_record(event, headers)))
 
     def _append(self, topic: str, key: Key) -> Json:
         return self._appends.setdefault((topic, _bytes(key)), Append(topic, key).to_json())
 
-    async def _earlier_commit(self) -> Commit | None:
-        """Searches the keys for this command's events. A repeated command sees their effect, so it may decline or choose other events."""
-        for topic, key in self._appends if self._id is not None else ():
-            history = await self._client.load(topic, key, after="time:1d", allow_partial=True)
-            self._note_own_events(topic, key, history.records)
-        return Commit(list(self._earlier.values()), duplicate=True) if self._earlier else None
 
-    def _note_own_events(self, topic: str, key: Key, records: list[Record]) -> None:
-        for record in records if self._id is not None else ():
-            if record.headers.get(_COMMAND_HEADER) == self._id:
-                self._earlier[topic, _bytes(key)] = Appended(topic, record.key, record.partition, record.offset)
+def _check_id(id: object) -> None:
+    if id is not None and not isinstance(id, str):
+        raise TypeError(f"the id {id!r} is not a string; convert it with str()")
+    if id is not None and not _ID.fullmatch(id):
+        raise ValueError(f"the id {id!r} cannot be sent in a header; use visible ASCII characters without spaces")
 
 
 def _bytes(key: Key) -> bytes:

@@ -125,7 +125,10 @@ class Appended:
 
 @dataclass(slots=True)
 class Commit:
-    """The keys that received records. `duplicate` means that an earlier request with the same id has stored them."""
+    """The keys that received records. `duplicate` means that an earlier request with the same id has stored them.
+
+    A duplicate of `decide` can instead have the last position in each written partition, without keys or versions.
+    """
 
     appends: list[Appended]
     duplicate: bool = False
