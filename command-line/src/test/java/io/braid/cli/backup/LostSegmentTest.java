@@ -106,6 +106,7 @@ class LostSegmentTest {
                 assertThat(get(node, "/keys/" + read)).contains("\"offset\":0", "\"partial\":true", "\"version\":\"");
             }
             assertThat(get(node, "/keys/middle")).contains("\"partial\":true");
+            assertThat(get(node, "/keys")).contains("\"first\"", "\"partial\":true");
             assertThat(get(node, "/keys/last?from=last:1"))
                     .contains("\"offset\":2")
                     .doesNotContain("partial");

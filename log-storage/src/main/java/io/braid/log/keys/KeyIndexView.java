@@ -30,4 +30,7 @@ public interface KeyIndexView {
 
     /** Returns whether the log has lost records of any topic, whose keys the index may not know. */
     boolean lacksRecords();
+
+    /** Returns whether a forced election has given up records of a topic. */
+    boolean hasGivenUp(Uuid topicId);
 }

@@ -29,6 +29,11 @@ public record KeySnapshot(
     }
 
     @Override
+    public boolean hasGivenUp(Uuid topicId) {
+        return entries.givenUp().keySet().stream().anyMatch(key -> key.topicId().equals(topicId));
+    }
+
+    @Override
     public boolean lacksRecords() {
         return entries.lacksRecords() || compacted.isIncomplete();
     }

@@ -123,7 +123,7 @@ final class ShardRead {
 
     /** Returns whether a listing may omit keys of this shard. */
     boolean mayLackKeys() throws IOException {
-        return index.lacksRecords() || lookup().hasLongKeys();
+        return index.lacksRecords() || index.hasGivenUp(topic.id()) || lookup().hasLongKeys();
     }
 
     /** Returns whether an unfinished erasure covers all candidates of a key in this shard. */
