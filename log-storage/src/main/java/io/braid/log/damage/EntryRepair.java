@@ -11,6 +11,7 @@ import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,6 +72,12 @@ public final class EntryRepair {
     public List<Hole> holes() {
         List<Hole> holes = new ArrayList<>(damage.holes());
         List<Segment> replayed = mayReplay ? afterGap() : List.of();
+        // With complete tables, a rebuild replaces a missing file.
+        for (Segment one : damage.areTablesComplete() ? List.<Segment>of() : replayed) {
+            if (one.file().isMissing() && one.endPosition() <= Hole.MAX_BYTES) {
+                holes.add(new Hole(one, 0, one.endPosition(), one.firstLsn(), one.endLsn()));
+            }
+        }
         for (int i = 1; i < replayed.size(); i++) {
             Segment before = replayed.get(i - 1);
             if (before.endLsn() < replayed.get(i).firstLsn() && !before.file().isMissing()) {
@@ -95,7 +102,8 @@ public final class EntryRepair {
 
     /** Repairs corrupt frames, or a header with one flipped bit. Neither needs another replica. */
     public boolean correct(Hole hole) throws IOException {
-        return apply(hole.lacksEntries() ? HoleEntries.correct(hole, logTag) : HolePatch.of(hole, List.of()));
+        return !hole.lacksFile()
+                && apply(hole.lacksEntries() ? HoleEntries.correct(hole, logTag) : HolePatch.of(hole, List.of()));
     }
 
     /** Fills a hole with the results of {@link io.braid.log.LogRepairs#entriesAt} on other replicas. */
@@ -112,13 +120,14 @@ public final class EntryRepair {
             return deferred.add(patch);
         }
         // A log that has continued without a batch may have reused its offsets.
-        return !patch.addsBatches() && damage.fill(patch, Optional.empty());
+        return !patch.addsBatches() && !patch.hole().lacksFile() && damage.fill(patch, Optional.empty());
     }
 
     /** Replaces a hole's entries with fillers, so that the log can be merged and copied. */
     public boolean discard(Hole hole) throws IOException {
-        Optional<HolePatch> patch =
-                hole.growsFile() ? Optional.empty() : HoleEntries.fillers(hole, epochs, hole.fromLsn() >= countedFrom);
+        Optional<HolePatch> patch = hole.growsFile() || hole.lacksFile()
+                ? Optional.empty()
+                : HoleEntries.fillers(hole, epochs, hole.fromLsn() >= countedFrom);
         boolean filled = patch.isPresent() && damage.fill(patch.get(), Optional.of(unindexed(hole.segment())));
         if (filled && patch.get().addsBatches()) {
             hole.segment().onIndexCorrupt();
@@ -162,6 +171,10 @@ public final class EntryRepair {
             DurableFiles.force(files.directory());
         }
         for (HolePatch patch : deferred) {
+            Path file = patch.hole().segment().file().path();
+            if (Files.notExists(file)) {
+                DurableFiles.force(Files.createFile(file).getParent());
+            }
             patch.write(logTag);
         }
     }

@@ -44,6 +44,10 @@ public record Hole(Segment segment, long from, long to, long fromLsn, long toLsn
         return toLsn > fromLsn;
     }
 
+    boolean lacksFile() {
+        return segment.file().isMissing();
+    }
+
     boolean growsFile() {
         return toLsn > segment.endLsn();
     }
