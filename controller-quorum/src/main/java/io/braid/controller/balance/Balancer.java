@@ -1,6 +1,7 @@
 package io.braid.controller.balance;
 
 import io.braid.image.ClusterImage;
+import io.braid.image.ShardImage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Computes balance and drain plans. Replicas move from brokers above the average load to brokers below it, starting
@@ -28,7 +30,15 @@ public final class Balancer {
     private final Map<Integer, Double> weights = new HashMap<>();
     private final Map<Integer, Integer> counts = new HashMap<>();
     private final Set<Integer> light = new LinkedHashSet<>();
+    private final Map<Integer, Pool> pools = new TreeMap<>();
     private double average;
+
+    /** The light shards of a pool, and the number of its replicas by broker. */
+    private record Pool(List<Integer> light, Map<Integer, Integer> counts) {
+        int surplus(int from, int to) {
+            return counts.getOrDefault(from, 0) - counts.getOrDefault(to, 0);
+        }
+    }
 
     private Balancer(Layout layout, Goal goal, double tolerance) {
         this.layout = layout;
@@ -39,8 +49,13 @@ public final class Balancer {
         for (int shard : layout.shards()) {
             if (layout.load(shard).bytes() <= bytes && goal.weight(layout.load(shard)) <= load) {
                 light.add(shard);
+                poolOf(shard).light().add(shard);
             }
         }
+    }
+
+    private Pool poolOf(int shard) {
+        return pools.computeIfAbsent(ShardImage.poolId(shard), id -> new Pool(new ArrayList<>(), new HashMap<>()));
     }
 
     private double averageShard(Goal by) {
@@ -63,6 +78,7 @@ public final class Balancer {
     private void count(int shard, int broker, int sign) {
         weights.computeIfPresent(broker, (id, sum) -> sum + sign * weight(shard));
         counts.computeIfPresent(broker, (id, sum) -> sum + sign);
+        poolOf(shard).counts().merge(broker, sign, Integer::sum);
     }
 
     /**
@@ -166,11 +182,23 @@ public final class Balancer {
         for (int i = byCount.size() - 1; i > 0; i--) {
             int from = byCount.get(i);
             for (int j = 0; counts.get(byCount.get(j)) + 1 < counts.get(from); j++) {
-                for (int shard : light) {
-                    if (layout.mayMove(shard, from, byCount.get(j))) {
-                        move(shard, from, byCount.get(j));
-                        return true;
-                    }
+                if (moveLight(from, byCount.get(j))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Prefers the most uneven pool, because a topic's partitions stay within one pool. */
+    private boolean moveLight(int from, int to) {
+        List<Pool> bySurplus = new ArrayList<>(pools.values());
+        bySurplus.sort(Comparator.comparingInt(pool -> -pool.surplus(from, to)));
+        for (Pool pool : bySurplus) {
+            for (int shard : pool.light()) {
+                if (layout.mayMove(shard, from, to)) {
+                    move(shard, from, to);
+                    return true;
                 }
             }
         }

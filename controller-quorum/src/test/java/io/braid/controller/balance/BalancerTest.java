@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,24 @@ class BalancerTest {
         }
         assertThat(Balancer.drain(image(), loads, 4).after())
                 .allSatisfy((id, load) -> assertThat(load.replicas()).isBetween(id == 4 ? 0 : 23, 28));
+    }
+
+    @Test
+    void emptyShardsOfEachPoolAreSpread() {
+        brokers(3);
+        for (int i = 0; i < 60; i++) {
+            shard(100, 0, i % 2 == 0 ? 1 : 3);
+        }
+        records.add(new PoolCreated(1, PoolClass.ORDINARY, 2, true));
+        shards = ShardImage.id(1, 0);
+        for (int i = 0; i < 60; i++) {
+            shard(100, 0, 1, 3);
+        }
+
+        assertThat(balance(Goal.BYTES).moves().stream()
+                        .filter(move -> move.replicas().contains(2))
+                        .collect(Collectors.groupingBy(move -> move.replicas().size(), Collectors.counting())))
+                .isEqualTo(Map.of(1, 20L, 2, 40L));
     }
 
     @Test
