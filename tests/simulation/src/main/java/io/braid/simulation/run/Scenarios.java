@@ -129,7 +129,7 @@ public final class Scenarios {
                     cluster -> Probes.skip("io.braid.log.damage.LogDamage.takeAcceptance", false)),
             new Scenario(
                     "each-replica-lacks-a-segment",
-                    1,
+                    2,
                     "none",
                     "",
                     script -> {
