@@ -1,6 +1,6 @@
 package io.braid.client.consumer;
 
-import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyQuery;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +82,6 @@ public final class HistoryOptions {
                 template.maxRecords(),
                 template.maxBytes(),
                 header);
-        return position == null ? query : query.from(KeyPosition.parse(position, query.subject()));
+        return position == null ? query : query.from(Cursor.parse(position, query.subject()));
     }
 }

@@ -15,7 +15,7 @@ import io.braid.client.consumer.ConsumerBuilder;
 import io.braid.client.consumer.Deserializer;
 import io.braid.client.consumer.ShareConsumer;
 import io.braid.client.consumer.ShareConsumerBuilder;
-import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyQuery;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,7 +197,7 @@ public final class ConsumeCommand extends ClientCommand {
                 records.keepOnly(keys.filter());
                 if (usesIndex(selected, range, builder.config().isolation(), () -> source.hasHeaderOf(history))) {
                     int partition = partitions.isEmpty() ? KeyQuery.ALL_PARTITIONS : partitions.get(0);
-                    Optional<KeyPosition> rest =
+                    Optional<Cursor> rest =
                             new KeyHistoryReader(source, records, history.inPartition(partition)).read(range, bounded);
                     if (rest.isEmpty()) {
                         return;

@@ -4,8 +4,8 @@ import io.braid.cli.connection.KafkaFutures;
 import io.braid.cli.offsets.StartOffset;
 import io.braid.client.RecordHeader;
 import io.braid.client.consumer.ConsumerRecord;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPage;
-import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyRecord;
 import java.util.HashMap;
@@ -33,7 +33,7 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
      *
      * @return the position of the remaining records if the topic has lost its index meanwhile
      */
-    Optional<KeyPosition> read(ReadRange range, boolean exitAtEnd) {
+    Optional<Cursor> read(ReadRange range, boolean exitAtEnd) {
         KeyQuery query = start(range);
         Set<Integer> ended = new HashSet<>();
         boolean filtered = false;
@@ -82,8 +82,8 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
             ended.forEach(partition -> next.put(partition, Long.MAX_VALUE));
             Map<Integer, Integer> epochs = new HashMap<>(page.next().epochs());
             epochs.keySet().removeAll(ended);
-            query = history.from(new KeyPosition(
-                    page.next().topicId(), next, epochs, page.next().trail()));
+            query = history.from(
+                    new Cursor(page.next().topicId(), next, epochs, page.next().trail()));
         }
         return Optional.empty();
     }
@@ -106,7 +106,7 @@ record KeyHistoryReader(ConsumerSource source, RecordOutput output, KeyQuery his
     }
 
     /** Returns the position that is {@code count} records before the end of the history. */
-    private KeyPosition beforeLast(long count) {
+    private Cursor beforeLast(long count) {
         KeyQuery backward = history.backward(true);
         for (long left = count; ; ) {
             int records = (int) Math.min(Math.max(1, left), PAGE_RECORDS);

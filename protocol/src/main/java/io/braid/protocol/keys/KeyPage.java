@@ -1,5 +1,6 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.text.KeyText;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public record KeyPage(
         List<KeyRecord> records,
-        KeyPosition next,
+        Cursor next,
         boolean more,
         boolean pending,
         boolean overtaken,
@@ -59,12 +60,12 @@ public record KeyPage(
     }
 
     /** Returns the position of a reader that has consumed only some records of this page, and at least one. */
-    public KeyPosition within(Map<Integer, Long> offsets) {
+    public Cursor within(Map<Integer, Long> offsets) {
         return next.at(offsets).with(next.trail().with(next.trail().hasRecord(), partial));
     }
 
     /** Returns the position after all records of a backward page from the end, at which a forward read finds new ones. */
-    public KeyPosition afterNewest() {
+    public Cursor afterNewest() {
         Map<Integer, Long> end = new TreeMap<>(next.offsets());
         records.forEach(record -> end.merge(record.partition(), record.offset() + 1, Math::max));
         return next.at(end).with(next.trail().with(!records.isEmpty(), false));

@@ -1,5 +1,6 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.cursor.Cursor;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -23,7 +24,7 @@ public record KeyQuery(
         List<byte[]> keys,
         int partition,
         boolean backward,
-        Optional<KeyPosition> position,
+        Optional<Cursor> position,
         long timestampMs,
         int maxRecords,
         int maxBytes,
@@ -51,7 +52,7 @@ public record KeyQuery(
             List<byte[]> keys,
             int partition,
             boolean backward,
-            Optional<KeyPosition> position,
+            Optional<Cursor> position,
             long timestampMs,
             int maxRecords,
             int maxBytes) {
@@ -77,7 +78,7 @@ public record KeyQuery(
         return new KeyQuery(topic, keys, partition, backward, position, timestampMs, maxRecords, maxBytes, name);
     }
 
-    /** Returns the bytes to which the {@linkplain KeyPosition#toText text of a position} is bound. */
+    /** Returns the bytes to which the {@linkplain Cursor#toText text of a position} is bound. */
     public byte[] subject() {
         return header.isEmpty() ? keys.get(0) : subject(header, keys.get(0));
     }
@@ -96,7 +97,7 @@ public record KeyQuery(
     }
 
     /** Starts at a position instead of any earlier start. */
-    public KeyQuery from(KeyPosition start) {
+    public KeyQuery from(Cursor start) {
         return new KeyQuery(
                 topic, keys, partition, backward, Optional.of(start), NO_TIME, maxRecords, maxBytes, header);
     }

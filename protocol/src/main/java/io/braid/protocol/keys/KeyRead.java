@@ -1,5 +1,6 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.ReadKeysResponse.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ final class KeyRead extends LeaderRounds<KeyResult> {
     @Override
     ReadKeysRequest request(int broker) {
         boolean resumes = unfinished != null;
-        Optional<KeyPosition> from = resumes ? Optional.of(unfinished.position(last.topicId())) : query.position();
+        Optional<Cursor> from = resumes ? Optional.of(unfinished.position(last.topicId())) : query.position();
         return new ReadKeysRequest(
                         broker,
                         query.topic(),
@@ -36,9 +37,9 @@ final class KeyRead extends LeaderRounds<KeyResult> {
                         query.partition(),
                         query.backward(),
                         resumes ? KeyQuery.NO_TIME : query.timestampMs(),
-                        from.map(KeyPosition::topicId).orElse(Uuid.ZERO_UUID),
-                        from.map(KeyPosition::offsets).orElse(Map.of()),
-                        from.map(KeyPosition::epochs).orElse(Map.of()),
+                        from.map(Cursor::topicId).orElse(Uuid.ZERO_UUID),
+                        from.map(Cursor::offsets).orElse(Map.of()),
+                        from.map(Cursor::epochs).orElse(Map.of()),
                         resumes ? unfinished.recordsLeft() : query.maxRecords(),
                         (int) (query.maxBytes() - pagesBytes - (resumes ? unfinished.bytes() : 0)))
                 .withHeader(query.header())

@@ -1,5 +1,7 @@
 package io.braid.protocol.keys;
 
+import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.cursor.KeyTrail;
 import io.braid.protocol.keys.ReadKeysResponse.Result;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +40,7 @@ final class PageBuilder {
     PageBuilder(KeyQuery query, byte[] key) {
         this.query = query;
         this.key = key;
-        trail = query.position().map(KeyPosition::trail).orElse(KeyTrail.NONE);
+        trail = query.position().map(Cursor::trail).orElse(KeyTrail.NONE);
         trail = trail.with(trail.hasRecord() && !query.backward(), trail.partial());
         query.position().ifPresent(start -> {
             next = start.offsets();
@@ -129,7 +131,7 @@ final class PageBuilder {
         // A position in a wide topic has not watched the partitions that could receive the key under another placement.
         boolean unwatched = query.position().isPresent()
                 && query.header().isEmpty()
-                && placement.partitionCount() > KeyPosition.NARROW_PARTITIONS
+                && placement.partitionCount() > Cursor.NARROW_PARTITIONS
                 && placement.epoch() != trail.placementEpoch();
         boolean hasLast =
                 version.filter(last -> last.offset() != KeyVersion.NO_RECORD).isPresent();
@@ -218,8 +220,8 @@ final class PageBuilder {
         return bytes;
     }
 
-    KeyPosition position(Uuid topicId) {
-        return new KeyPosition(topicId, next, epochs, trail);
+    Cursor position(Uuid topicId) {
+        return new Cursor(topicId, next, epochs, trail);
     }
 
     private KeyVersion withEarlierRecords(KeyVersion inHome) {
@@ -231,7 +233,7 @@ final class PageBuilder {
         return new KeyPage(
                 records,
                 // A forward read has ended with its last page, and later records are another read.
-                new KeyPosition(
+                new Cursor(
                         topicId,
                         next,
                         epochs,

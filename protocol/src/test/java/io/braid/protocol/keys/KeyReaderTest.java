@@ -3,6 +3,7 @@ package io.braid.protocol.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.ReadKeysResponse.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -44,8 +45,7 @@ class KeyReaderTest {
                 page = brokers.read(
                                 first
                                         ? query
-                                        : query.from(
-                                                KeyPosition.parse(page.next().toText(key(0)), key(0))),
+                                        : query.from(Cursor.parse(page.next().toText(key(0)), key(0))),
                                 false)
                         .page();
                 found.addAll(page.records());
@@ -139,7 +139,7 @@ class KeyReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "!", "AQ", "AgAAAAAAAAABAAAAAAAAAAEA", "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAA"})
     void malformedPositionIsNamed(String text) {
-        assertThatThrownBy(() -> KeyPosition.parse(text, key(0)))
+        assertThatThrownBy(() -> Cursor.parse(text, key(0)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'" + text + "' is not a position");
     }

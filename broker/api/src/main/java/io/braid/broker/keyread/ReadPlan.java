@@ -4,8 +4,8 @@ import io.braid.image.ClusterImage;
 import io.braid.image.Relocations;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPlacement;
-import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.keys.ReadKeysRequest;
@@ -30,7 +30,7 @@ record ReadPlan(
         List<Integer> shardLeaders,
         long layout) {
     /** A snapshot of this many partitions is cheaper than a second visit to the shards. */
-    private static final int NARROW_PARTITIONS = KeyPosition.NARROW_PARTITIONS;
+    private static final int NARROW_PARTITIONS = Cursor.NARROW_PARTITIONS;
 
     boolean isWide() {
         return partitions.isEmpty();

@@ -3,6 +3,7 @@ package io.braid.broker.reader;
 import io.braid.broker.access.Caller;
 import io.braid.broker.operations.PartitionOperations;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.braid.broker.reader;
 
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;

@@ -5,6 +5,7 @@ import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
 import io.braid.broker.gateway.InternalRequests;
 import io.braid.broker.operations.RequestSender;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.network.ConnectionState;

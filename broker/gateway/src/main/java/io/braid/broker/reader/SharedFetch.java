@@ -4,6 +4,7 @@ import io.braid.broker.access.Caller;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.fetch.IncrementalFetch;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;

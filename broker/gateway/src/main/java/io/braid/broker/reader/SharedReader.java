@@ -2,6 +2,7 @@ package io.braid.broker.reader;
 
 import io.braid.broker.access.Caller;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.SharedBudget;

@@ -3,6 +3,7 @@ package io.braid.broker.reader;
 import io.braid.broker.handler.ReadQuota;
 import io.braid.image.Acls;
 import io.braid.protocol.Principal;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.network.SharedBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

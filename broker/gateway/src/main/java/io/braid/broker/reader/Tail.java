@@ -2,6 +2,7 @@ package io.braid.broker.reader;
 
 import io.braid.broker.schema.Encoded;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -11,10 +11,10 @@ import io.braid.client.producer.ProducerBuilder;
 import io.braid.client.producer.ProducerRecord;
 import io.braid.client.producer.RecordMetadata;
 import io.braid.client.producer.TransactionalProducer;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
-import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.simulation.SeededRandom;
@@ -54,7 +54,7 @@ final class KeyLoad extends Actor {
     }
 
     /** The version that a writer has, and the position up to which it has read. */
-    private record Known(KeyVersion version, KeyPosition position) {}
+    private record Known(KeyVersion version, Cursor position) {}
 
     /** @param topics all topics so far, including deleted ones */
     KeyLoad(Cluster cluster, List<KeyedTopic> topics, String name) {

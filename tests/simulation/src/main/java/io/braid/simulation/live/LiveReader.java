@@ -1,9 +1,9 @@
 package io.braid.simulation.live;
 
 import io.braid.broker.reader.Page;
-import io.braid.broker.reader.Position;
 import io.braid.broker.reader.Subscription;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;

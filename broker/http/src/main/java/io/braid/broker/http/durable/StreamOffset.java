@@ -1,6 +1,6 @@
 package io.braid.broker.http.durable;
 
-import io.braid.broker.reader.Position;
+import io.braid.protocol.cursor.Position;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;

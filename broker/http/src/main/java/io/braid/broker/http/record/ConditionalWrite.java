@@ -4,7 +4,7 @@ import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.record.PartitionEnds.End;
-import io.braid.broker.reader.Position;
+import io.braid.protocol.cursor.Position;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;

@@ -2,11 +2,11 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
-import io.braid.broker.reader.Position;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -33,7 +33,7 @@ final class CursorEpochs {
 
     private final Client client;
     private final Cluster cluster;
-    private final Map<Integer, Long> given;
+    private final Map<Integer, Integer> given;
     /** The epoch of each partition when the read first used it, or {@link Position#NO_EPOCH} if it had no leader. */
     private final Map<Integer, Integer> leaders = new TreeMap<>();
 
@@ -42,7 +42,7 @@ final class CursorEpochs {
     private boolean changed;
 
     /** @param given the epochs in the client's cursor */
-    CursorEpochs(Client client, Cluster cluster, TopicImage topic, Map<Integer, Long> given) {
+    CursorEpochs(Client client, Cluster cluster, TopicImage topic, Map<Integer, Integer> given) {
         this.client = client;
         this.cluster = cluster;
         this.topic = topic;
@@ -180,7 +180,7 @@ final class CursorEpochs {
     }
 
     private int givenEpoch(int partition) {
-        return (int) Math.min(Integer.MAX_VALUE, given.getOrDefault(partition, (long) Position.NO_EPOCH));
+        return given.getOrDefault(partition, Position.NO_EPOCH);
     }
 
     private int currentEpoch(int partition) {

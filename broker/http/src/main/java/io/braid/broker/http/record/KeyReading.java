@@ -9,12 +9,12 @@ import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.KeySource.Found;
 import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyList;
 import io.braid.protocol.keys.KeyListPosition;
 import io.braid.protocol.keys.KeyListQuery;
 import io.braid.protocol.keys.KeyPage;
-import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.limit.ConcurrencyLimiter;
@@ -105,10 +105,8 @@ final class KeyReading {
         return count;
     }
 
-    private KeyPosition position(String from, KeyQuery query) {
-        return HistoryCursors.parse(from, Optional.of(query.subject()))
-                .or(() ->
-                        query.header().isEmpty() ? HistoryCursors.ofId(from, topic, query.subject()) : Optional.empty())
+    private Cursor position(String from, KeyQuery query) {
+        return HistoryCursors.parse(from, topic, query.subject(), query.header().isEmpty())
                 .orElseThrow(() -> invalidStart(from));
     }
 
@@ -167,7 +165,7 @@ final class KeyReading {
     }
 
     /** Returns the position that is {@code count} records before the start of a backward page. */
-    private CompletableFuture<KeyPosition> rewind(KeyQuery backward, KeyPage page, int count) {
+    private CompletableFuture<Cursor> rewind(KeyQuery backward, KeyPage page, int count) {
         int left = count - page.records().size();
         return left <= 0 || !page.more()
                 ? CompletableFuture.completedFuture(page.next())
@@ -209,7 +207,7 @@ final class KeyReading {
         }
         KeyPage page = ordered(found.page(), key);
         boolean all = records.size() == found.records().size();
-        KeyPosition next = all ? page.next() : page.within(found.positionAfter(records.size(), backward));
+        Cursor next = all ? page.next() : page.within(found.positionAfter(records.size(), backward));
         Optional<String> etag = all || backward ? page.version().map(KeyAppend::etag) : Optional.empty();
         Response response = Response.records(
                 out -> {

@@ -2,9 +2,9 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.record.KeySource.Found;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPlacement;
-import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.keys.KeyQuery;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -116,7 +116,7 @@ final class KeyScan {
         }
         KeyQuery backward = KeyQuery.history(topic.name(), key, 1)
                 .backward(true)
-                .from(new KeyPosition(topic.id(), next))
+                .from(new Cursor(topic.id(), next))
                 .withLimits((int) Math.min(count, MAX_FILTERED_RECORDS), KeySource.SMALL_BYTES);
         return source.read(backward)
                 .thenComposeAsync(
@@ -138,7 +138,7 @@ final class KeyScan {
     CompletableFuture<Void> step(int maxBytes, Predicate<StoredRecord> sink) {
         Map<Integer, Long> position = new TreeMap<>(next);
         skipped.forEach(partition -> position.put(partition, Long.MAX_VALUE));
-        if (!query.scans() && query.selection().size() > 1 && topic.partitionCount() <= KeyPosition.NARROW_PARTITIONS) {
+        if (!query.scans() && query.selection().size() > 1 && topic.partitionCount() <= Cursor.NARROW_PARTITIONS) {
             // Deletions in the partitions that are not selected must not cause a warning.
             IntStream.range(0, topic.partitionCount())
                     .forEach(partition -> position.putIfAbsent(partition, Long.MAX_VALUE));
@@ -153,7 +153,7 @@ final class KeyScan {
                 query.selection().size() == 1 ? query.selection().first() : KeyQuery.ALL_PARTITIONS,
                 false,
                 fromMs == KeyQuery.NO_TIME && !position.isEmpty()
-                        ? Optional.of(new KeyPosition(topic.id(), position))
+                        ? Optional.of(new Cursor(topic.id(), position))
                         : Optional.empty(),
                 fromMs,
                 query.filter().isOnlyKey() ? query.limit() : MAX_FILTERED_RECORDS,
@@ -251,7 +251,7 @@ final class KeyScan {
     }
 
     String cursor() {
-        return (query.scans() ? RecordQuery.keyCursor(next, fromMs) : Positions.text(next))
+        return (query.scans() ? CursorText.ofKeyScan(next, fromMs) : Positions.text(next))
                 + query.epochs().suffix(next);
     }
 

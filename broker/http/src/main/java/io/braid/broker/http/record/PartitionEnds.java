@@ -1,9 +1,9 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.Client;
-import io.braid.broker.reader.Position;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.ResponseBuffer;
 import io.braid.broker.http.api.SharedCapacity.Lease;
-import io.braid.broker.reader.Position;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.json.Fields;
 import java.util.ArrayDeque;
 import java.util.HashSet;

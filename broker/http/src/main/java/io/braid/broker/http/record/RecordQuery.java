@@ -7,8 +7,8 @@ import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPlacement;
-import io.braid.protocol.keys.KeyPosition;
 import io.braid.protocol.scan.RangeSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -72,8 +73,6 @@ record RecordQuery(
     private static final int MAX_VALUE_BYTES = 1 << 20;
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
-    static final String KEY_CURSOR = "key.";
-
     /** The kind of start position. */
     enum StartKind {
         EARLIEST,
@@ -108,16 +107,15 @@ record RecordQuery(
      * The start position of a read.
      *
      * @param number an offset, a timestamp or a record count, depending on the kind
-     * @param positions the offsets for {@link StartKind#POSITIONS} and {@link StartKind#KEY_CURSOR}
-     * @param cursor the position for {@link StartKind#CURSOR}
+     * @param cursor the client's cursor, which has no offsets unless the kind is one that an earlier response returned
      */
-    record Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor, Origin origin) {
-        Start(StartKind kind, long number, Map<Integer, Long> positions, ScanCursor cursor) {
-            this(kind, number, positions, cursor, Origin.TOPIC);
+    record Start(StartKind kind, long number, Cursor cursor, Origin origin) {
+        static Start at(StartKind place, long number) {
+            return new Start(place, number, Cursor.START, Origin.TOPIC);
         }
 
-        static Start at(StartKind place, long number) {
-            return new Start(place, number, Map.of(), ScanCursor.START);
+        Map<Integer, Long> positions() {
+            return cursor.offsets();
         }
 
         boolean fromSource() {
@@ -126,9 +124,9 @@ record RecordQuery(
 
         /** Returns the warnings for a read that starts at other offsets. A cursor omits offset 0. */
         Set<ScanWarning> warningsAt(Map<Integer, Long> actual) {
-            long omitted = origin == Origin.HISTORY || positions.isEmpty() ? Long.MAX_VALUE : 0;
+            long omitted = origin == Origin.HISTORY || positions().isEmpty() ? Long.MAX_VALUE : 0;
             return actual.entrySet().stream()
-                            .anyMatch(at -> positions.getOrDefault(at.getKey(), omitted) < at.getValue())
+                            .anyMatch(at -> positions().getOrDefault(at.getKey(), omitted) < at.getValue())
                     ? Set.of(ScanWarning.RECORDS_DELETED)
                     : Set.of();
         }
@@ -140,22 +138,21 @@ record RecordQuery(
 
         /** Returns whether a scan starts over instead of at this position. */
         boolean repeatsInScan() {
-            return fromSource() || positions.values().stream().anyMatch(offset -> offset > 0);
+            return fromSource()
+                    || (kind != StartKind.CURSOR
+                            && positions().values().stream().anyMatch(offset -> offset > 0));
         }
 
         private Start rewoundTo(Map<Integer, Long> offsets) {
-            if (kind == StartKind.CURSOR) {
-                return new Start(kind, number, positions, new ScanCursor(cursor.shards(), offsets, cursor.fromMs()));
-            }
-            Map<Integer, Long> rewound = new TreeMap<>(positions);
+            Map<Integer, Long> rewound = new TreeMap<>(positions());
             rewound.replaceAll(offsets::getOrDefault);
-            return new Start(kind, number, rewound, cursor, origin);
+            return new Start(kind, number, cursor.at(rewound), origin);
         }
 
-        /** A scan starts over, because its positions in the source's shards have no meaning here. */
+        /** Drops the source's epochs and its positions in shards, which have no meaning here. A scan thus starts over. */
         private Start ofSource() {
-            return new Start(
-                    kind, number, positions, new ScanCursor(List.of(), Map.of(), cursor.fromMs()), Origin.SOURCE);
+            Cursor restart = Cursor.atTime(cursor.fromMs());
+            return new Start(kind, number, kind == StartKind.CURSOR ? restart : restart.at(positions()), Origin.SOURCE);
         }
     }
 
@@ -197,40 +194,40 @@ record RecordQuery(
             KeyPlacement placement,
             Optional<String> last,
             boolean wholeValues,
-            Function<Map<Integer, Long>, CursorEpochs> checker) {
+            Function<Map<Integer, Integer>, CursorEpochs> checker) {
         Query query = call.query();
         RecordFilter filter = RecordFilter.of(query);
         String given = last.orElseGet(() -> query.text("from", "earliest"));
-        Optional<KeyPosition> history = HistoryCursors.parse(given, filter.exactKey());
-        String from = history.map(HistoryCursors::suffix).orElse(given);
-        Start start;
-        if (tag.isStale(from)) {
-            start = new Start(StartKind.EARLIEST, 0, Map.of(), ScanCursor.START, Origin.DELETED_TOPIC);
-        } else if (history.isPresent()) {
-            start = new Start(
-                    partitions.size() > MAX_PARTITIONS ? StartKind.KEY_CURSOR : StartKind.POSITIONS,
-                    0,
-                    HistoryCursors.withWatched(
-                            history.get().offsets(),
-                            placement,
-                            filter.exactKey().orElseThrow()),
-                    ScanCursor.START,
-                    Origin.HISTORY);
-        } else if (ScanCursor.isCursor(from)) {
-            start = new Start(StartKind.CURSOR, 0, Map.of(), ScanCursor.parse(TopicTag.strip(from)));
-        } else if (from.startsWith(KEY_CURSOR)) {
-            start = keyStart(TopicTag.strip(from).substring(KEY_CURSOR.length()));
-        } else if (last.isPresent()) {
-            start = new Start(StartKind.POSITIONS, 0, Positions.parse(TopicTag.strip(from)), ScanCursor.START);
-        } else {
-            start = start(call, TopicTag.strip(from), partitions);
-        }
+        CursorText.Form sent = CursorText.formOf(given);
+        CursorText.Form form = sent == CursorText.Form.OTHER && last.isPresent() ? CursorText.Form.OFFSETS : sent;
+        Cursor cursor = CursorText.parse(given, form, filter.exactKey());
+        Supplier<Start> inTopic = () -> switch (form) {
+            case HISTORY ->
+                new Start(
+                        partitions.size() > MAX_PARTITIONS ? StartKind.KEY_CURSOR : StartKind.POSITIONS,
+                        0,
+                        cursor.at(HistoryCursors.withWatched(
+                                cursor.offsets(), placement, filter.exactKey().orElseThrow())),
+                        Origin.HISTORY);
+            case SCAN -> new Start(StartKind.CURSOR, 0, cursor, Origin.TOPIC);
+            case KEY_SCAN -> new Start(StartKind.KEY_CURSOR, 0, cursor, Origin.TOPIC);
+            case OFFSETS -> new Start(StartKind.POSITIONS, 0, cursor, Origin.TOPIC);
+            case OTHER -> {
+                Start named = named(call, TopicTag.strip(given), partitions);
+                yield new Start(named.kind(), named.number(), cursor, Origin.TOPIC);
+            }
+        };
+        Start start = switch (tag.originOf(cursor)) {
+            case DELETED_TOPIC -> new Start(StartKind.EARLIEST, 0, Cursor.START, Origin.DELETED_TOPIC);
+            case SOURCE -> inTopic.get().ofSource();
+            case TOPIC, HISTORY -> inTopic.get();
+        };
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
         return new RecordQuery(
                 partitions,
-                tag.isFromSource(from) ? start.ofSource() : start,
+                start,
                 tag,
-                checker.apply(tag.epochsIn(from)),
+                checker.apply(start.cursor().epochs()),
                 filter,
                 query.enumValue("as", ValueFormat.AUTO),
                 query.number("limit", usual, 1, MAX_LIMIT),
@@ -247,7 +244,7 @@ record RecordQuery(
 
     RecordQuery inPartition(int partition) {
         Start narrow = start.origin() == Origin.HISTORY
-                ? new Start(StartKind.POSITIONS, 0, start.positions(), ScanCursor.START, Origin.HISTORY)
+                ? new Start(StartKind.POSITIONS, 0, start.cursor(), Origin.HISTORY)
                 : start;
         return with(RangeSet.range(partition, partition + 1), narrow, epochs);
     }
@@ -259,7 +256,7 @@ record RecordQuery(
     /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */
     Map<Integer, Long> offsets() {
         if (scans()) {
-            return start.kind() == StartKind.CURSOR ? start.cursor().moved() : start.positions();
+            return start.positions();
         }
         Map<Integer, Long> offsets = new TreeMap<>();
         selection.stream()
@@ -279,19 +276,6 @@ record RecordQuery(
         return query.text("partition", "").length() < 256
                 && query.text("from", "").length() < 1024
                 && RecordFilter.expression(query).isEmpty();
-    }
-
-    /** Returns the cursor of a wide read through the key index: a time until it has found offsets, or else those. */
-    static String keyCursor(Map<Integer, Long> positions, long fromMs) {
-        return KEY_CURSOR + (fromMs >= 0 ? "t" + fromMs : positions.isEmpty() ? "" : Positions.text(positions));
-    }
-
-    private static Start keyStart(String cursor) {
-        if (cursor.matches("t[0-9]{1,18}")) {
-            ScanCursor atTime = new ScanCursor(List.of(), Map.of(), Long.parseLong(cursor.substring(1)));
-            return new Start(StartKind.KEY_CURSOR, 0, Map.of(), atTime);
-        }
-        return new Start(StartKind.KEY_CURSOR, 0, Positions.parse(cursor), ScanCursor.START);
     }
 
     /** Returns whether the read scans shards instead of fetching partitions. */
@@ -330,7 +314,7 @@ record RecordQuery(
         return partitions;
     }
 
-    private static Start start(Call call, String from, RangeSet partitions) {
+    private static Start named(Call call, String from, RangeSet partitions) {
         if (from.equals("earliest")) {
             return Start.at(StartKind.EARLIEST, 0);
         }
@@ -353,9 +337,6 @@ record RecordQuery(
                         + call.path("topic") + " has several; select one with partition=");
             }
             return Start.at(StartKind.OFFSET, Long.parseLong(from));
-        }
-        if (Positions.isPositions(from)) {
-            return new Start(StartKind.POSITIONS, 0, Positions.parse(from), ScanCursor.START);
         }
         throw HttpError.invalid("invalid from=" + from
                 + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, time:15m, last:1 to last:"

@@ -107,7 +107,7 @@ public final class RecordRoutes {
         if (given.start().origin() == RecordQuery.Origin.DELETED_TOPIC) {
             throw TopicTag.recreated(topic.name());
         }
-        return HistoryCursors.checkErasure(call, cluster, topic, given, Optional.empty())
+        return HistoryCursors.checkErasure(call, cluster, topic, given)
                 .thenCompose(marked -> marked.checked(query -> readPage(call, topic, query)));
     }
 

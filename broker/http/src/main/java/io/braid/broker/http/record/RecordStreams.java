@@ -8,9 +8,9 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Query;
 import io.braid.broker.http.record.CheckedFeed.Opened;
-import io.braid.broker.reader.Position;
 import io.braid.broker.reader.SharedReader;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Position;
 import io.braid.protocol.limit.ConcurrencyLimiter;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
@@ -134,7 +134,7 @@ record RecordStreams(
                         source,
                         confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications)),
                         decoder));
-        CompletableFuture<Opened> opening = HistoryCursors.checkErasure(call, cluster, topic, query, last)
+        CompletableFuture<Opened> opening = HistoryCursors.checkErasure(call, cluster, topic, query)
                 .thenCompose(marked -> openFeed(call, source, marked, decoder));
         return opening.thenApply(opened -> stream -> {
             EventFeed feed = new CheckedFeed(opened, reopen);

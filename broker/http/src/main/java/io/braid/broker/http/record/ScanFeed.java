@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.protocol.cursor.Cursor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +22,7 @@ final class ScanFeed implements EventFeed {
     /** The warnings that the client knows once it has the chunk that is being encoded. */
     private Set<ScanWarning> pending = Set.of();
 
-    private ScanFeed(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from) {
+    private ScanFeed(ScanSource source, RecordQuery query, RecordDecoder decoder, Cursor from) {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
@@ -35,19 +36,19 @@ final class ScanFeed implements EventFeed {
                 .thenApply(from -> new ScanFeed(source, query, decoder, from));
     }
 
-    private void restartAt(ScanCursor cursor) {
+    private void restartAt(Cursor cursor) {
         progress = new ScanProgress(source, query, decoder, cursor);
         fetcher = new ScanFetcher(source, progress, decoder);
     }
 
     @Override
     public void addPosition(EventChunk chunk) {
-        chunk.addPosition(progress.cursor().text(query.epochs()), Map.of());
+        chunk.addPosition(progress.cursorText(), Map.of());
     }
 
     @Override
     public CompletableFuture<EventChunk> next(LongConsumer charge) {
-        ScanCursor before = progress.cursor();
+        Cursor before = progress.cursor();
         int laneBytes = (int) (FETCH_BYTES / progress.lanes().count());
         CompletableFuture<?> ready = progress.oldest().isPresent()
                 ? CompletableFuture.completedFuture(null)
@@ -61,13 +62,13 @@ final class ScanFeed implements EventFeed {
                 });
     }
 
-    private EventChunk encode(ScanCursor before, LongConsumer charge) {
+    private EventChunk encode(Cursor before, LongConsumer charge) {
         EventChunk chunk = new EventChunk(query);
         pending = reported;
         decoder.restartClock();
         // A move also changes the partition's epoch. If that discarded this chunk, the scan would forget the
         // partition's offset.
-        if (progress.moved().size() > before.moved().size()) {
+        if (progress.moved().size() > before.offsets().size()) {
             chunk.markAsUnread();
         }
         addNewWarnings(chunk); // so that a reader has them before it acts on a record
@@ -75,7 +76,7 @@ final class ScanFeed implements EventFeed {
                 lane.isPresent() && !chunk.isUnread() && chunk.hasRoom() && decoder.hasTime();
                 lane = progress.oldest()) {
             progress.read(lane.get(), record -> {
-                chunk.addRecord(progress.cursor().text(query.epochs()), record);
+                chunk.addRecord(progress.cursorText(), record);
                 return chunk.hasRoom();
             });
             if (progress.hasLoss() && !pending.contains(ScanWarning.RECORDS_LOST)) {
@@ -95,7 +96,7 @@ final class ScanFeed implements EventFeed {
         Set<ScanWarning> warnings = progress.warnings();
         if (!warnings.equals(pending)) {
             pending = warnings;
-            chunk.addWarnings(progress.cursor().text(query.epochs()), warnings);
+            chunk.addWarnings(progress.cursorText(), warnings);
         }
     }
 

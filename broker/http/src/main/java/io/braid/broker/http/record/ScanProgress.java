@@ -2,6 +2,8 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.reader.RecordScan;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.cursor.ShardProgress;
 import io.braid.protocol.scan.RangeSet;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
@@ -33,17 +35,17 @@ final class ScanProgress {
     private final long[] recentOffsets = new long[RECENT_PARTITIONS];
     private long scannedRecords;
 
-    ScanProgress(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor cursor) {
+    ScanProgress(ScanSource source, RecordQuery query, RecordDecoder decoder, Cursor cursor) {
         this.topic = source.topic();
         this.query = query;
         this.decoder = decoder;
         this.fromMs = cursor.fromMs();
         for (int shard : source.shards()) {
-            shards.put(shard, new ShardLane(ScanCursor.Shard.at(ShardPosition.start(shard))));
+            shards.put(shard, new ShardLane(ShardProgress.at(ShardPosition.start(shard))));
         }
         cursor.shards().forEach(shard -> shards.replace(shard.position().shard(), new ShardLane(shard)));
         RangeSet selection = source.selected();
-        cursor.moved().forEach((partition, offset) -> {
+        cursor.offsets().forEach((partition, offset) -> {
             if (selection.contains(partition)) {
                 moved.put(partition, new PartitionLane(offset));
             }
@@ -137,7 +139,7 @@ final class ScanProgress {
     }
 
     private boolean isTooOld(long timestampMs) {
-        return fromMs != ScanCursor.ANY_TIME && timestampMs < fromMs;
+        return fromMs != Cursor.ANY_TIME && timestampMs < fromMs;
     }
 
     private void advance(Lane lane, long next) {
@@ -147,10 +149,15 @@ final class ScanProgress {
         lane.advance(next);
     }
 
-    ScanCursor cursor() {
+    Cursor cursor() {
         Map<Integer, Long> offsets = new TreeMap<>();
         moved.forEach((partition, lane) -> offsets.put(partition, lane.offset()));
-        return new ScanCursor(shards().stream().map(ShardLane::cursor).toList(), offsets, fromMs);
+        return Cursor.ofScan(shards().stream().map(ShardLane::cursor).toList(), offsets, fromMs);
+    }
+
+    String cursorText() {
+        Cursor cursor = cursor();
+        return CursorText.ofScan(cursor) + query.epochs().suffix(cursor.offsets());
     }
 
     void warn(ScanWarning warning) {

@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
+import io.braid.protocol.cursor.Cursor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,11 +15,11 @@ final class ScanReading {
     private final ScanProgress progress;
     private final ScanFetcher fetcher;
     private final RecordPage page;
-    private final ScanCursor start;
+    private final Cursor start;
     private final long startNs;
     private int throttledMs;
 
-    private ScanReading(ScanSource source, RecordQuery query, RecordDecoder decoder, ScanCursor from, Lease memory) {
+    private ScanReading(ScanSource source, RecordQuery query, RecordDecoder decoder, Cursor from, Lease memory) {
         this.source = source;
         this.query = query;
         this.decoder = decoder;
@@ -102,7 +103,6 @@ final class ScanReading {
                 start.isStart(),
                 progress.lanes().allMatch(Lane::atEnd),
                 progress.warnings());
-        return CompletableFuture.completedFuture(
-                page.toResponse(Map.of(), progress.cursor().text(query.epochs()), coverage));
+        return CompletableFuture.completedFuture(page.toResponse(Map.of(), progress.cursorText(), coverage));
     }
 }

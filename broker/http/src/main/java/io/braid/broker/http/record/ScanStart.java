@@ -2,6 +2,8 @@ package io.braid.broker.http.record;
 
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.HttpError;
+import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.cursor.ShardProgress;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.scan.LocateOffsetsResponse;
 import io.braid.protocol.scan.PartitionOffset;
@@ -42,10 +44,12 @@ final class ScanStart {
         this.query = query;
     }
 
-    static CompletableFuture<ScanCursor> resolve(ScanSource source, RecordQuery query) {
+    static CompletableFuture<Cursor> resolve(ScanSource source, RecordQuery query) {
         return switch (query.start().kind()) {
-            case EARLIEST, CURSOR, KEY_CURSOR ->
-                CompletableFuture.completedFuture(query.start().cursor());
+            case CURSOR -> CompletableFuture.completedFuture(query.start().cursor());
+            case EARLIEST, KEY_CURSOR ->
+                CompletableFuture.completedFuture(
+                        Cursor.atTime(query.start().cursor().fromMs()));
             case LATEST, LAST, TIME -> attempt(source, query, MAX_ATTEMPTS);
             case OFFSET, POSITIONS ->
                 throw HttpError.invalid("offsets cannot start a read of so many partitions; pass a cursor, or "
@@ -62,7 +66,7 @@ final class ScanStart {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private static CompletableFuture<ScanCursor> attempt(ScanSource source, RecordQuery query, int attempts) {
+    private static CompletableFuture<Cursor> attempt(ScanSource source, RecordQuery query, int attempts) {
         ScanStart start = new ScanStart(source, query);
         return start.findEnds()
                 .thenCompose(found -> start.rewind())
@@ -177,19 +181,19 @@ final class ScanStart {
         return done;
     }
 
-    private CompletableFuture<ScanCursor> toCursor() {
-        List<ScanCursor.Shard> shards =
-                positions.values().stream().map(ScanCursor.Shard::at).toList();
+    private CompletableFuture<Cursor> toCursor() {
+        List<ShardProgress> shards =
+                positions.values().stream().map(ShardProgress::at).toList();
         long fromMs = query.start().kind() == RecordQuery.StartKind.TIME
                 ? query.start().number()
-                : ScanCursor.ANY_TIME;
+                : Cursor.ANY_TIME;
         if (moved.isEmpty()) {
-            return CompletableFuture.completedFuture(new ScanCursor(shards, Map.of(), fromMs));
+            return CompletableFuture.completedFuture(Cursor.ofScan(shards, Map.of(), fromMs));
         }
         List<Integer> partitions =
                 moved.stream().limit(RecordQuery.MAX_PARTITIONS).boxed().toList();
         return RecordReading.range(source.partitions(), query.start(), partitions)
                 .thenApply(RecordReading.Range::from)
-                .thenApply(offsets -> new ScanCursor(shards, offsets, fromMs));
+                .thenApply(offsets -> Cursor.ofScan(shards, offsets, fromMs));
     }
 }

@@ -1,5 +1,6 @@
 package io.braid.broker.http.record;
 
+import io.braid.protocol.cursor.ShardProgress;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
@@ -14,7 +15,7 @@ import java.util.Optional;
 final class ShardLane extends Lane {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
-    private ScanCursor.Shard cursor;
+    private ShardProgress cursor;
     /** The position of the next request. It is ahead of the cursor during the search for the mark. */
     private ShardPosition requested;
     /** The position after the last response. */
@@ -22,13 +23,13 @@ final class ShardLane extends Lane {
 
     private long endOffset = UNKNOWN;
 
-    ShardLane(ScanCursor.Shard cursor) {
+    ShardLane(ShardProgress cursor) {
         this.cursor = cursor;
         this.requested = cursor.position();
         this.received = requested;
     }
 
-    ScanCursor.Shard cursor() {
+    ShardProgress cursor() {
         return cursor;
     }
 
@@ -49,7 +50,7 @@ final class ShardLane extends Lane {
         if (cursor.mark().isPresent() && !removeThrough(cursor.mark().get(), batches)) {
             return onMarkMissing(response.endOffset());
         }
-        cursor = new ScanCursor.Shard(requested, cursor.mark());
+        cursor = new ShardProgress(requested, cursor.mark());
         buffer(batches, response.batches().sizeInBytes());
         finishResponse();
         return Optional.empty();
@@ -68,7 +69,7 @@ final class ShardLane extends Lane {
     }
 
     /** Removes the marked record and its predecessors, or returns false if the batches do not contain it. */
-    private static boolean removeThrough(ScanCursor.Mark mark, List<Batch> batches) {
+    private static boolean removeThrough(ShardProgress.Mark mark, List<Batch> batches) {
         for (int i = 0; i < batches.size(); i++) {
             Batch batch = batches.get(i);
             if (batch.partition() == mark.partition()
@@ -98,8 +99,8 @@ final class ShardLane extends Lane {
 
     @Override
     void onRead(Batch batch, long next) {
-        var mark = new ScanCursor.Mark(batch.partition(), next - 1, batch.leaderEpoch(), received.offset());
-        cursor = new ScanCursor.Shard(cursor.position(), Optional.of(mark));
+        var mark = new ShardProgress.Mark(batch.partition(), next - 1, batch.leaderEpoch(), received.offset());
+        cursor = new ShardProgress(cursor.position(), Optional.of(mark));
         finishResponse();
     }
 
@@ -110,7 +111,7 @@ final class ShardLane extends Lane {
     }
 
     private void moveTo(ShardPosition position) {
-        cursor = ScanCursor.Shard.at(position);
+        cursor = ShardProgress.at(position);
         requested = position;
     }
 

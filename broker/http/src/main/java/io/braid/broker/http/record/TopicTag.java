@@ -1,12 +1,12 @@
 package io.braid.broker.http.record;
 
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.reader.Position;
 import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.cursor.Position;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,24 +39,26 @@ record TopicTag(String topicId, Optional<String> sourceId, boolean withEpochs) {
         return hasTopicId(position) ? position.substring(0, position.lastIndexOf('@')) : position;
     }
 
-    static boolean hasTopicId(String position) {
+    private static boolean hasTopicId(String position) {
         return position.indexOf('@') >= 0 && TAGGED.matcher(position).matches();
     }
 
-    /** Whether a position names the id of an unrelated topic. */
-    boolean isStale(String position) {
-        return hasTopicId(position) && !position.contains("@" + topicId) && !isFromSource(position);
+    /** Returns which topic has issued a cursor. */
+    RecordQuery.Origin originOf(Cursor cursor) {
+        String id = cursor.topicId().toString();
+        if (id.equals(topicId) || cursor.topicId().equals(Uuid.ZERO_UUID)) {
+            return RecordQuery.Origin.TOPIC;
+        }
+        return sourceId.filter(id::equals).isPresent() ? RecordQuery.Origin.SOURCE : RecordQuery.Origin.DELETED_TOPIC;
+    }
+
+    /** Whether an ETag names the id of an unrelated topic. */
+    boolean isStale(String etag) {
+        return hasTopicId(etag) && !etag.contains("@" + topicId) && !isFromSource(etag);
     }
 
     boolean isFromSource(String position) {
         return sourceId.filter(id -> position.contains("@" + id)).isPresent();
-    }
-
-    /** Returns the leader epochs in a position of this topic. The epochs of a link's source have no meaning here. */
-    Map<Integer, Long> epochsIn(String position) {
-        return position.contains("@" + topicId + "~")
-                ? Positions.parse(position.substring(position.lastIndexOf('~') + 1))
-                : Map.of();
     }
 
     /** Adds the topic id after the offsets, and before any epochs. */

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.braid.broker.http.api.HttpError;
-import io.braid.broker.reader.Position;
+import io.braid.protocol.cursor.Position;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;

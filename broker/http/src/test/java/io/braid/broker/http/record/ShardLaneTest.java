@@ -3,12 +3,15 @@ package io.braid.broker.http.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.braid.broker.reader.Fetched;
+import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.cursor.ShardProgress;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -35,12 +38,14 @@ class ShardLaneTest {
 
     /** Reads partitions 1 and 2 of a response that also has partition 3, and resumes from the text of the cursor. */
     private static ShardLane resumed() {
-        ShardLane lane = new ShardLane(ScanCursor.Shard.at(position(10)));
+        ShardLane lane = new ShardLane(ShardProgress.at(position(10)));
         lane.onResponse(response(13, 1, 2, 3));
         lane.advance(1);
         lane.advance(1);
-        String text = new ScanCursor(List.of(lane.cursor()), Map.of(), ScanCursor.ANY_TIME).text();
-        return new ShardLane(ScanCursor.parse(text).shards().get(0));
+        String text = CursorText.ofScan(Cursor.ofScan(List.of(lane.cursor()), Map.of(), Cursor.ANY_TIME));
+        return new ShardLane(CursorText.parse(text, CursorText.Form.SCAN, Optional.empty())
+                .shards()
+                .get(0));
     }
 
     @Test
@@ -73,6 +78,6 @@ class ShardLaneTest {
                         new ScanFetchResponse.Shard(Errors.NONE, position(4), LOG_END, true, ScannedBatches.EMPTY)))
                 .contains(ScanWarning.LOG_TRUNCATED);
 
-        assertThat(lane.cursor()).isEqualTo(ScanCursor.Shard.at(position(4)));
+        assertThat(lane.cursor()).isEqualTo(ShardProgress.at(position(4)));
     }
 }

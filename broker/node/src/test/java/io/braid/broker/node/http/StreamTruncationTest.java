@@ -7,7 +7,7 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
-import io.braid.protocol.keys.KeyPosition;
+import io.braid.protocol.cursor.Cursor;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ class StreamTruncationTest {
                         TestCluster.inThisJvm(data, 3, "stream.listener", "127.0.0.1:0", "shards.per.pool", "3");
                 Admin admin = cluster.node(3).admin()) {
             Map<String, String> configs = Map.of("min.insync.replicas", "1", "key.index", "true");
-            Map<Integer, List<Integer>> many = IntStream.rangeClosed(0, KeyPosition.NARROW_PARTITIONS)
+            Map<Integer, List<Integer>> many = IntStream.rangeClosed(0, Cursor.NARROW_PARTITIONS)
                     .boxed()
                     .collect(Collectors.toMap(partition -> partition, partition -> List.of(1, 2)));
             admin.createTopics(List.of(
@@ -127,9 +127,8 @@ class StreamTruncationTest {
             assertThat(http.get(RECORDS + "?from=" + keptId + "999").text()).contains("LOG_TRUNCATED", "kept");
             byte[] key = {'k'};
             String[] history = keptPages.get(keptPages.size() - 1).split("=", 2);
-            KeyPosition kept = KeyPosition.parse(history[1], key);
-            String ofLaterEpoch =
-                    new KeyPosition(kept.topicId(), kept.offsets(), Map.of(0, 999), kept.trail()).toText(key);
+            Cursor kept = Cursor.parse(history[1], key);
+            String ofLaterEpoch = new Cursor(kept.topicId(), kept.offsets(), Map.of(0, 999), kept.trail()).toText(key);
             assertThat(awaitPage(history[0] + "=" + ofLaterEpoch).text()).contains("logTruncated", "kept");
             for (String id : List.of(keptId, keptId + "&key=k", keptId.substring(0, keptId.indexOf('~')), "0:1")) {
                 assertThat(readUntil(follow(http, "lastEventId=" + id), "final"))

@@ -1,7 +1,7 @@
-package io.braid.broker.reader;
+package io.braid.protocol.cursor;
 
 /**
- * A reader's position in a partition. An unclean election or a restore reuses offsets, but only in a later leader epoch (KIP-320).
+ * The part of a {@link Cursor} for one partition. An unclean election or a restore reuses offsets, but only in a later leader epoch (KIP-320).
  *
  * @param epoch a leader epoch in which the log had all records that the reader has passed, or {@link #NO_EPOCH}
  */

@@ -1,7 +1,7 @@
-package io.braid.protocol.keys;
+package io.braid.protocol.cursor;
 
 /**
- * The knowledge that a reader has gathered on its way to a {@link KeyPosition}.
+ * The knowledge that a reader has gathered on its way to a {@link Cursor}.
  *
  * @param hasRecord whether the key had a record before the position. If it has none later, it was erased or has expired
  * @param partial whether the unfinished read has passed deleted records, which its remaining pages must report too
@@ -19,7 +19,7 @@ public record KeyTrail(boolean hasRecord, boolean partial, boolean broken, int p
         return (hasRecord ? 1 : 0) | (partial ? 2 : 0) | (broken ? 4 : 0) | (placementEpoch << 3);
     }
 
-    KeyTrail with(boolean record, boolean unfinishedPartial) {
+    public KeyTrail with(boolean record, boolean unfinishedPartial) {
         return new KeyTrail(record, unfinishedPartial, broken, placementEpoch);
     }
 }

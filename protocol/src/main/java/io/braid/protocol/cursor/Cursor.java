@@ -1,4 +1,4 @@
-package io.braid.protocol.keys;
+package io.braid.protocol.cursor;
 
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
@@ -6,19 +6,33 @@ import io.braid.protocol.message.MalformedException;
 import io.braid.protocol.text.KeyText;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A point in the history of a key. A forward read returns the records at and above the offsets, and a backward read the
- * records below them. A position stays valid through failovers, moves and added partitions, but only in its topic.
+ * A reader's position in a topic. A forward read returns the records at and above the offsets, and a backward read the
+ * records below them. A cursor stays valid through failovers, moves and added partitions, but only in its topic.
  *
- * @param offsets the offset in each partition, which is 0 for an omitted partition
+ * @param topicId {@link Uuid#ZERO_UUID} if the cursor applies to any topic
+ * @param offsets the offset in each partition, which is 0 for an omitted partition. A scan has offsets only for moved partitions
  * @param epochs the leader epochs in which the offsets were read, which reveal a truncation (KIP-320)
+ * @param shards the progress of a scan, which reads an omitted shard from its start
+ * @param fromMs the timestamp below which a wide read skips records, or {@link #ANY_TIME}
+ * @param trail the state of a read of one key's history
  */
-public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer, Integer> epochs, KeyTrail trail) {
+public record Cursor(
+        Uuid topicId,
+        Map<Integer, Long> offsets,
+        Map<Integer, Integer> epochs,
+        List<ShardProgress> shards,
+        long fromMs,
+        KeyTrail trail) {
+    public static final long ANY_TIME = -1;
+    public static final Cursor START = atTime(ANY_TIME);
+
     /** Up to this partition count, a position names every partition that can receive the key. */
     public static final int NARROW_PARTITIONS = 32;
 
@@ -27,10 +41,7 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
     /** The text has the trail as the epoch of this impossible partition, so that release 0.5.0 accepts and keeps it. */
     private static final int TRAIL = Integer.MAX_VALUE;
 
-    public KeyPosition {
-        if (topicId.equals(Uuid.ZERO_UUID)) {
-            throw new IllegalArgumentException("a position needs a topic id");
-        }
+    public Cursor {
         offsets.forEach((partition, offset) -> {
             if (partition < 0 || offset < 0) {
                 throw new IllegalArgumentException("invalid position: partition=" + partition + " offset=" + offset);
@@ -38,28 +49,53 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
         });
         offsets = sortedCopy(offsets);
         epochs = sortedCopy(epochs);
+        shards = List.copyOf(shards);
     }
 
     private static <T> Map<Integer, T> sortedCopy(Map<Integer, T> map) {
         if (map.size() != 1) {
-            return Collections.unmodifiableMap(new TreeMap<>(map));
+            return map.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(map));
         }
         Map.Entry<Integer, T> only = map.entrySet().iterator().next();
         return Map.of(only.getKey(), only.getValue());
     }
 
-    /** Creates a position that the broker does not check for a truncation. */
-    public KeyPosition(Uuid topicId, Map<Integer, Long> offsets) {
+    public Cursor(Uuid topicId, Map<Integer, Long> offsets, Map<Integer, Integer> epochs, KeyTrail trail) {
+        this(topicId, offsets, epochs, List.of(), ANY_TIME, trail);
+    }
+
+    /** Creates a cursor that the broker does not check for a truncation. */
+    public Cursor(Uuid topicId, Map<Integer, Long> offsets) {
         this(topicId, offsets, Map.of(), KeyTrail.NONE);
     }
 
-    /** Returns another point among the records of the same read. */
-    public KeyPosition at(Map<Integer, Long> otherOffsets) {
-        return new KeyPosition(topicId, otherOffsets, epochs, trail);
+    public static Cursor ofScan(List<ShardProgress> shards, Map<Integer, Long> moved, long fromMs) {
+        return new Cursor(Uuid.ZERO_UUID, moved, Map.of(), shards, fromMs, KeyTrail.NONE);
     }
 
-    KeyPosition with(KeyTrail other) {
-        return new KeyPosition(topicId, offsets, epochs, other);
+    public static Cursor atTime(long fromMs) {
+        return ofScan(List.of(), Map.of(), fromMs);
+    }
+
+    /** Returns another point among the records of the same read. */
+    public Cursor at(Map<Integer, Long> otherOffsets) {
+        return new Cursor(topicId, otherOffsets, epochs, shards, fromMs, trail);
+    }
+
+    /** Returns the same point, as read from a given topic in the given leader epochs. */
+    public Cursor in(Uuid otherTopicId, Map<Integer, Integer> otherEpochs) {
+        return new Cursor(otherTopicId, offsets, otherEpochs, shards, fromMs, trail);
+    }
+
+    public Cursor with(KeyTrail other) {
+        return new Cursor(topicId, offsets, epochs, shards, fromMs, other);
+    }
+
+    /** Returns whether a read from here finds every record. */
+    public boolean isStart() {
+        return fromMs == ANY_TIME
+                && shards.stream().allMatch(ShardProgress::isStart)
+                && offsets.values().stream().allMatch(offset -> offset == 0);
     }
 
     /**
@@ -67,8 +103,8 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
      *
      * @throws IllegalArgumentException if the text is not a position of the key
      */
-    public static KeyPosition parse(String text, byte[] key) {
-        KeyPosition position;
+    public static Cursor parse(String text, byte[] key) {
+        Cursor position;
         int keyChecksum;
         try {
             ByteReader in = new ByteReader(Base64.getUrlDecoder().decode(text));
@@ -77,11 +113,14 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
             }
             keyChecksum = in.readInt32();
             Uuid topicId = in.readUuid();
+            if (topicId.equals(Uuid.ZERO_UUID)) {
+                throw new MalformedException("no topic id");
+            }
             Map<Integer, Long> offsets = in.readMap(ByteReader::readVarint, ByteReader::readVarlong);
             Map<Integer, Integer> epochs = new TreeMap<>(in.readMap(ByteReader::readVarint, ByteReader::readVarint));
             KeyTrail trail = KeyTrail.ofBits(epochs.getOrDefault(TRAIL, 0));
             epochs.remove(TRAIL);
-            position = new KeyPosition(topicId, offsets, epochs, trail);
+            position = new Cursor(topicId, offsets, epochs, trail);
             in.expectEnd();
         } catch (IllegalArgumentException | MalformedException e) {
             throw new IllegalArgumentException(
@@ -94,7 +133,7 @@ public record KeyPosition(Uuid topicId, Map<Integer, Long> offsets, Map<Integer,
         return position;
     }
 
-    /** Returns an opaque form that is safe in URLs. It is bound to the key, because it would skip records of another. */
+    /** Returns the opaque, URL-safe form of a history's cursor. It is bound to the key, because it would skip records of another. */
     public String toText(byte[] key) {
         ByteWriter out = new ByteWriter(48);
         out.writeByte(FORMAT);
