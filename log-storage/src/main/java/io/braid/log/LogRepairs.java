@@ -10,6 +10,7 @@ import io.braid.log.read.EntryView;
 import io.braid.log.read.LostSegments;
 import io.braid.log.read.PartitionView;
 import io.braid.log.recovery.GapMarker;
+import io.braid.log.segment.Segment;
 import io.braid.log.table.EpochEndLsn;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
@@ -78,7 +79,7 @@ public final class LogRepairs {
                 log.epochs().copy(),
                 log.entries().offsets().countedFrom(),
                 gap,
-                gap.filter(entries -> log.nextLsn() == recoveredLsn && log.canReplayTo(entries.fromLsn()))
+                gap.filter(entries -> log.nextLsn() == recoveredLsn && canReplay(entries))
                         .isPresent());
     }
 
@@ -86,12 +87,23 @@ public final class LogRepairs {
     public boolean replayAfterClose(EntryRepair repair) {
         if (repair.isOf(log.segments().all())
                 && log.nextLsn() == recoveredLsn
-                && log.lostAtRecovery()
-                        .filter(gap -> log.canReplayTo(gap.fromLsn()))
-                        .isPresent()) {
+                && log.lostAtRecovery().filter(this::canReplay).isPresent()) {
             replay = Optional.of(repair);
         }
         return awaitsReplay();
+    }
+
+    /** A checkpoint below the end of a gap is older than the loss, so it has the effects of all earlier entries. */
+    private boolean canReplay(LostEntries gap) {
+        return log.canReplayTo(gap.toLsn() - 1);
+    }
+
+    /** Starts an attempt to write the segments of a gap again, unless the log has continued. It may have reused their offsets. */
+    public Optional<GapRebuild> rebuildGap() {
+        return log.lostEntries()
+                .filter(gap -> gap.toLsn() > gap.fromLsn() && log.nextLsn() == recoveredLsn && !awaitsReplay())
+                .filter(gap -> log.segments().all().stream().allMatch(Segment::isSealed))
+                .map(gap -> new GapRebuild(context, log, gap));
     }
 
     /** Starts an attempt to return segments from an earlier copy of this log. */
@@ -141,7 +153,7 @@ public final class LogRepairs {
     /** Completes the prepared repair of a closing log. Blocks. */
     void install() throws IOException {
         Optional<LostEntries> lost = log.lostAtRecovery();
-        if (replay.isPresent() && log.canReplayTo(lost.orElseThrow().fromLsn())) {
+        if (replay.isPresent() && canReplay(lost.orElseThrow())) {
             replay.get().prepareReplay();
             GapMarker.remove(context.files().directory());
         } else if (restore.isPresent()) {

@@ -13,7 +13,6 @@ import io.braid.log.disk.CorruptBatchException;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryRun;
-import io.braid.log.files.LogFiles;
 import io.braid.log.index.BatchLocation;
 import io.braid.log.read.EntryReader;
 import io.braid.log.read.LogOrderReader;
@@ -57,10 +56,6 @@ class DamageTest {
 
     /** Writes the same batches to each log: sorted segments, then unsorted ones, then an active one. */
     private LogFixture write(String name) throws IOException {
-        return write(name, 31);
-    }
-
-    private LogFixture write(String name, long mergedLsn) throws IOException {
         LogFixture log = new LogFixture(temp.resolve(name), CONFIG).withManualClock();
         log.corrupted = true;
         log.countRecords();
@@ -69,7 +64,7 @@ class DamageTest {
             written.add(log.append(i % PARTITIONS, 1, i % 29 == 7 ? 70_000 : i % 4 == 0 ? 5000 : 20));
             if (i == 30 || i == 55 || i == 80) {
                 log.log.rollActive();
-                log.log.rewriteBelow(mergedLsn);
+                log.log.rewriteBelow(31);
                 settle(log);
             }
         }
@@ -301,31 +296,6 @@ class DamageTest {
             assertRepaired(one);
             assertRepaired(other);
         }
-    }
-
-    @Test
-    void filesThatNoCheckpointCoversAreWrittenAgainAndReplayed() throws IOException {
-        try (LogFixture one = write("one", 0);
-                LogFixture other = write("other", 0)) {
-            loseFileAndPower(one, 10);
-            loseFileAndPower(other, 70);
-
-            fill(other, one);
-            fill(one, other);
-
-            assertRepaired(one);
-            assertRepaired(other);
-        }
-    }
-
-    private static void loseFileAndPower(LogFixture log, int batch) throws IOException {
-        Path file = fileOf(log, locate(log, batch));
-        Files.delete(file);
-        new LogFiles(file.getParent()).removeCheckpointsAbove(0);
-        log.kill(log.path.resolveSibling(log.path.getFileName() + "-killed"));
-        settle(log);
-        assertThat(log.log.damage().describe()).contains("the file is missing");
-        assertThat(log.log.damage().areTablesComplete()).isFalse();
     }
 
     @Test

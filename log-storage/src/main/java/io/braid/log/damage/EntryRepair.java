@@ -1,6 +1,5 @@
 package io.braid.log.damage;
 
-import io.braid.log.disk.DurableFiles;
 import io.braid.log.entry.LostEntries;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
@@ -10,13 +9,12 @@ import io.braid.log.table.EpochTable;
 import io.braid.log.table.PartitionKey;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * One attempt to fill the holes of a log. Created on the shard thread, and then used by one thread at a time; blocks.
@@ -37,7 +35,7 @@ public final class EntryRepair {
     private final boolean mayReplay;
     private final List<HolePatch> deferred = new ArrayList<>();
 
-    /** @param mayReplay whether the log ends where recovery left it, and can be replayed from the start of its gap */
+    /** @param mayReplay whether the log ends where recovery left it, and can be replayed from before the end of its gap */
     public EntryRepair(
             LogContext context,
             int logTag,
@@ -70,21 +68,7 @@ public final class EntryRepair {
     }
 
     public List<Hole> holes() {
-        List<Hole> holes = new ArrayList<>(damage.holes());
-        List<Segment> replayed = mayReplay ? afterGap() : List.of();
-        // With complete tables, a rebuild replaces a missing file.
-        for (Segment one : damage.areTablesComplete() ? List.<Segment>of() : replayed) {
-            if (one.file().isMissing() && one.endPosition() <= Hole.MAX_BYTES) {
-                holes.add(new Hole(one, 0, one.endPosition(), one.firstLsn(), one.endLsn()));
-            }
-        }
-        for (int i = 1; i < replayed.size(); i++) {
-            Segment before = replayed.get(i - 1);
-            if (before.endLsn() < replayed.get(i).firstLsn() && !before.file().isMissing()) {
-                holes.add(Hole.after(before, replayed.get(i).firstLsn()));
-            }
-        }
-        return holes;
+        return damage.holes();
     }
 
     private boolean isInGap(Hole hole) {
@@ -102,8 +86,7 @@ public final class EntryRepair {
 
     /** Repairs corrupt frames, or a header with one flipped bit. Neither needs another replica. */
     public boolean correct(Hole hole) throws IOException {
-        return !hole.lacksFile()
-                && apply(hole.lacksEntries() ? HoleEntries.correct(hole, logTag) : HolePatch.of(hole, List.of()));
+        return apply(hole.lacksEntries() ? HoleEntries.correct(hole, logTag) : HolePatch.of(hole, List.of()));
     }
 
     /** Fills a hole with the results of {@link io.braid.log.LogRepairs#entriesAt} on other replicas. */
@@ -116,18 +99,16 @@ public final class EntryRepair {
             return false;
         }
         HolePatch patch = found.get();
-        if (mayReplay && (isInGap(patch.hole()) || patch.hole().growsFile())) {
+        if (mayReplay && isInGap(patch.hole())) {
             return deferred.add(patch);
         }
         // A log that has continued without a batch may have reused its offsets.
-        return !patch.addsBatches() && !patch.hole().lacksFile() && damage.fill(patch, Optional.empty());
+        return !patch.addsBatches() && damage.fill(patch, Optional.empty());
     }
 
     /** Replaces a hole's entries with fillers, so that the log can be merged and copied. */
     public boolean discard(Hole hole) throws IOException {
-        Optional<HolePatch> patch = hole.growsFile() || hole.lacksFile()
-                ? Optional.empty()
-                : HoleEntries.fillers(hole, epochs, hole.fromLsn() >= countedFrom);
+        Optional<HolePatch> patch = HoleEntries.fillers(hole, epochs, hole.fromLsn() >= countedFrom);
         boolean filled = patch.isPresent() && damage.fill(patch.get(), Optional.of(unindexed(hole.segment())));
         if (filled && patch.get().addsBatches()) {
             hole.segment().onIndexCorrupt();
@@ -152,29 +133,23 @@ public final class EntryRepair {
                         && replayed.get(0).firstLsn() <= gap.orElseThrow().fromLsn()
                         && replayed.get(replayed.size() - 1).endLsn()
                                 >= gap.orElseThrow().toLsn()
-                        && holes().stream().noneMatch(Hole::growsFile)
+                        && IntStream.range(1, replayed.size())
+                                .allMatch(i -> replayed.get(i - 1).endLsn()
+                                        >= replayed.get(i).firstLsn())
+                        && replayed.stream().noneMatch(one -> one.file().isMissing())
                         && damage.areIntact(replayed));
     }
 
     /** Writes the patches of the gap into a closed log. After the first step, every recovery finds the remaining holes by itself. */
     public void prepareReplay() throws IOException {
         LogFiles files = context.files();
-        files.removeCheckpointsAbove(gap.orElseThrow().fromLsn());
-        int firstOutdated = deferred.stream()
-                .filter(patch -> patch.addsBatches() || patch.hole().growsFile())
+        files.removeCheckpointsAbove(gap.orElseThrow().toLsn() - 1);
+        files.removeIndexesFrom(deferred.stream()
+                .filter(HolePatch::addsBatches)
                 .mapToInt(patch -> patch.hole().segment().ordinal())
                 .min()
-                .orElse(Integer.MAX_VALUE);
-        // Later indexes link to the segments that have a partition's earlier batches.
-        for (int i = segments.size() - 1; i >= 0 && segments.get(i).ordinal() >= firstOutdated; i--) {
-            Files.deleteIfExists(LogFiles.index(segments.get(i).file().path()));
-            DurableFiles.force(files.directory());
-        }
+                .orElse(Integer.MAX_VALUE));
         for (HolePatch patch : deferred) {
-            Path file = patch.hole().segment().file().path();
-            if (Files.notExists(file)) {
-                DurableFiles.force(Files.createFile(file).getParent());
-            }
             patch.write(logTag);
         }
     }

@@ -3,6 +3,7 @@ package io.braid.log.damage;
 import io.braid.log.disk.DurableFiles;
 import io.braid.log.disk.RangeReader;
 import io.braid.log.disk.SegmentStore;
+import io.braid.log.entry.EntryHeader;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.RunWalk;
 import java.io.IOException;
@@ -49,6 +50,16 @@ final class Frames {
             }
         }
         DurableFiles.overwrite(path, frames);
+    }
+
+    /** Returns padded entries as one document each. */
+    static ByteBuffer around(ByteBuffer entries) {
+        ByteBuffer framed = ByteBuffer.allocate(entries.limit() + entries.limit() / EntryHeader.SIZE * BYTES);
+        for (int at = 0, length; at < entries.limit(); at += length) {
+            length = EntryHeader.paddedLength(entries, at);
+            framed.put(encode(length)).put(entries.slice(at, length));
+        }
+        return framed.flip();
     }
 
     private static boolean isMetadata(RangeReader reader, long from, long to) throws IOException {

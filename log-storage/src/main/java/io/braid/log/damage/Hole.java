@@ -13,13 +13,8 @@ import java.util.List;
  * without LSNs stands for corrupt frames.
  */
 public record Hole(Segment segment, long from, long to, long fromLsn, long toLsn) {
-    /** A repair holds a hole's entries in memory. A larger hole needs a copy of the log. */
+    /** A repair holds a hole's entries in memory. A larger hole needs a copy of the log, or a {@link GapFile}. */
     public static final int MAX_BYTES = 16 << 20;
-
-    /** Returns the hole after a segment whose last entries a recovery has cut off. The file grows to fit them. */
-    static Hole after(Segment segment, long toLsn) {
-        return new Hole(segment, segment.endPosition(), segment.endPosition(), segment.endLsn(), toLsn);
-    }
 
     /** Finds the holes of a sealed segment, without relying on its frames. Blocks. */
     static List<Hole> find(Segment segment, RangeReader reader, int logTag) throws IOException {
@@ -40,16 +35,21 @@ public record Hole(Segment segment, long from, long to, long fromLsn, long toLsn
         return holes;
     }
 
+    /** Returns whether the valid entries of a file skip an LSN. Blocks. */
+    static boolean isAnyIn(RangeReader reader, long firstLsn, int logTag) throws IOException {
+        EntryScanner scanner = EntryScanner.onHeap(reader, logTag, 0);
+        for (long lsn = firstLsn;
+                scanner.search(lsn - 1);
+                lsn = EntryHeader.nextLsn(scanner.buffer(), scanner.header())) {
+            if (scanner.lsn() > lsn) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public boolean lacksEntries() {
         return toLsn > fromLsn;
-    }
-
-    boolean lacksFile() {
-        return segment.file().isMissing();
-    }
-
-    boolean growsFile() {
-        return toLsn > segment.endLsn();
     }
 
     @Override

@@ -42,7 +42,7 @@ final class HoleEntries {
         return lsn == hole.toLsn() ? HolePatch.of(hole, entries) : Optional.empty();
     }
 
-    private static boolean isIntact(ByteBuffer bytes, int at) {
+    static boolean isIntact(ByteBuffer bytes, int at) {
         return hasIntactHeader(bytes, at)
                 && (!EntryHeader.isBatch(bytes, at)
                         || BatchHeader.verifyCrc(

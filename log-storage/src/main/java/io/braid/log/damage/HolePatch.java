@@ -60,8 +60,7 @@ record HolePatch(Hole hole, List<ByteBuffer> entries, long[] positions, boolean 
             earliest[i] = end;
             end = Math.max(end, positions[i]) + entry.limit();
         }
-        long to = hole.growsFile() ? end + RunWalk.FRAME_BYTES : hole.to();
-        return indexed.isEmpty() && place(hole, to, entries, positions, earliest)
+        return indexed.isEmpty() && place(hole, entries, positions, earliest)
                 ? Optional.of(new HolePatch(hole, entries, positions, addsBatches))
                 : Optional.empty();
     }
@@ -73,13 +72,13 @@ record HolePatch(Hole hole, List<ByteBuffer> entries, long[] positions, boolean 
     }
 
     /** Places the free entries from last to first. Each is followed by a frame while space is left, because a mark may point there. */
-    private static boolean place(Hole hole, long to, List<ByteBuffer> entries, long[] positions, long[] earliest) {
-        long next = to;
+    private static boolean place(Hole hole, List<ByteBuffer> entries, long[] positions, long[] earliest) {
+        long next = hole.to();
         for (int i = positions.length - 1; i >= 0; i--) {
             long latest = next - entries.get(i).limit();
             if (positions[i] == FREE) {
                 boolean endsFile =
-                        i == positions.length - 1 && to >= hole.segment().endPosition();
+                        i == positions.length - 1 && hole.to() >= hole.segment().endPosition();
                 positions[i] = endsFile || latest <= earliest[i] ? latest : latest - RunWalk.FRAME_BYTES;
             }
             if (!Frames.canSpan(latest - positions[i])) {
@@ -123,7 +122,7 @@ record HolePatch(Hole hole, List<ByteBuffer> entries, long[] positions, boolean 
             EntryHeader.restamp(entry, 0, logTag, plausible ? forced : 0, new CRC32C());
             ranges.put(positions[i], entry);
         }
-        if (!entries.isEmpty() && !hole.growsFile()) {
+        if (!entries.isEmpty()) {
             clearRemains(ranges);
         }
         DurableFiles.overwrite(path, ranges);

@@ -206,6 +206,18 @@ public record LogFiles(Path directory, SegmentStore store, RandomGenerator rando
         DurableFiles.force(directory);
     }
 
+    /**
+     * Durably deletes the indexes of the present unsorted segments from an ordinal on, newest first. An index links to the segments that have
+     * a partition's earlier batches, so it is outdated once an earlier segment gains a batch.
+     */
+    public void removeIndexesFrom(int ordinal) throws IOException {
+        List<Sealed> all = sealedSegments();
+        for (int i = all.size() - 1; i >= 0 && all.get(i).segment() >= ordinal; i--) {
+            Files.deleteIfExists(index(all.get(i).path()));
+            DurableFiles.force(directory);
+        }
+    }
+
     public static long checkpointLsn(Path checkpoint) {
         return Long.parseLong(checkpoint.getFileName().toString().substring("checkpoint-".length()));
     }

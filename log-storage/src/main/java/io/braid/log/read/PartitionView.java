@@ -838,8 +838,27 @@ public final class PartitionView implements ReadableRecords {
         SegmentFile file = segment.retainFile();
         try {
             return use.apply(segment, file);
+        } catch (CorruptBatchException e) {
+            throw widen(e, segment);
         } finally {
             file.release();
         }
+    }
+
+    /** If a file ends before a batch, it also lacks the partition's later batches. */
+    private CorruptBatchException widen(CorruptBatchException corrupt, Segment segment) throws IOException {
+        SegmentFile file = segment.file();
+        if (corrupt.firstOffset() < 0 || segment.isCompacted() || segment.isArchived()) {
+            return corrupt;
+        }
+        long size = file.isMissing() ? 0 : file.reader().size();
+        if (index.floor(corrupt.firstOffset())
+                .filter(at -> at.position() + at.sizeBytes() > size)
+                .isEmpty()) {
+            return corrupt;
+        }
+        long end = Math.min(nextOffset, index.firstOffsetFromSegment(segment.lastOrdinal() + 1));
+        String reason = file.path().getFileName() + (file.isMissing() ? " is missing" : " ends at position " + size);
+        return new CorruptBatchException(corrupt.firstOffset(), end - 1, reason);
     }
 }

@@ -77,12 +77,13 @@ public final class DeletedRanges {
 
     /** Removes the range of a segment that has returned. */
     public void remove(long fromLsn, long toLsn) {
-        Map.Entry<Long, Long> range = ranges.floorEntry(fromLsn);
-        if (range != null && range.getValue() >= toLsn) {
-            ranges.remove(range.getKey());
-            add(range.getKey(), fromLsn);
-            add(toLsn, range.getValue());
-            changed = true;
+        for (Map.Entry<Long, Long> range : Map.copyOf(ranges.headMap(toLsn)).entrySet()) {
+            if (range.getValue() > fromLsn) {
+                ranges.remove(range.getKey());
+                add(range.getKey(), fromLsn);
+                add(toLsn, range.getValue());
+                changed = true;
+            }
         }
     }
 

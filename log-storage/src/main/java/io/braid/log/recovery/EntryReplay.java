@@ -163,8 +163,7 @@ final class EntryReplay {
         EntryType type = EntryHeader.type(buffer, header);
         nextLsn = EntryHeader.nextLsn(buffer, header);
         if (type != EntryType.TRUNCATION) {
-            boolean toTables = LogPosition.of(segment.ordinal(), scanner.entryPosition())
-                    >= LogPosition.of(from.segment(), from.position());
+            boolean toTables = lsn >= from.lsn(); // A repair can change the positions.
             if (toTables) {
                 onReplayed(1, scanner.endPosition() - scanner.entryPosition());
             }

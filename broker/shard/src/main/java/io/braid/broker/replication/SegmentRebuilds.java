@@ -1,15 +1,20 @@
 package io.braid.broker.replication;
 
 import io.braid.broker.handler.MetadataSource;
+import io.braid.broker.peer.ReplicaEntriesRequest;
+import io.braid.broker.peer.ReplicaEntriesResponse;
 import io.braid.broker.peer.ReplicaSegmentRequest;
 import io.braid.broker.peer.ReplicaSegmentResponse;
 import io.braid.broker.peer.ReplicationApis;
 import io.braid.broker.shard.Shards;
 import io.braid.image.Erasure;
+import io.braid.log.GapRebuild;
 import io.braid.log.SegmentDonation;
 import io.braid.log.SegmentDonation.Chunk;
 import io.braid.log.SegmentDonation.Request;
 import io.braid.log.SegmentRebuild;
+import io.braid.log.SegmentRepair;
+import io.braid.log.disk.IoSupplier;
 import io.braid.protocol.runtime.Shutdown;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -104,30 +109,29 @@ final class SegmentRebuilds implements AutoCloseable {
     private boolean rebuild(int shardId, List<Integer> donors) {
         long startedMs = metadata.runtime().monotonicMs();
         List<Erasure> erasures = metadata.image().erasures().active();
-        Optional<SegmentRebuild> rebuild = shards.inspect(
-                        shardId, log -> log.repairs().rebuildSegments())
-                .join()
-                .flatMap(needed -> needed);
-        if (rebuild.isEmpty()) {
-            return false;
-        }
-        String reason;
-        try {
-            rebuild.get()
-                    .prepare(
-                            donors.stream()
-                                    .<SegmentRebuild.Donor>map(donor -> part -> fetch(shardId, donor, part))
-                                    .toList(),
-                            shards.erasures().eraser());
-            // The log's own pass for a newer erasure may have ended before the new segments arrive.
-            if (erasures.equals(metadata.image().erasures().active())
-                    && shards.replication().reopenWith(shardId, rebuild.get()).join()) {
-                LOG.warn("event=segments_rebuilt shard={} donors={}", shardId, donors);
-                return true;
+        String reason = "";
+        for (IoSupplier<Optional<SegmentRepair>> attempt : List.<IoSupplier<Optional<SegmentRepair>>>of(
+                () -> rebuildGap(shardId, donors), () -> rebuildSegments(shardId, donors))) {
+            try {
+                Optional<SegmentRepair> prepared = attempt.get();
+                if (prepared.isEmpty()) {
+                    continue;
+                }
+                // The log's own pass for a newer erasure may have ended before the new segments arrive.
+                if (erasures.equals(metadata.image().erasures().active())
+                        && shards.replication()
+                                .reopenWith(shardId, prepared.get())
+                                .join()) {
+                    LOG.warn("event=segments_rebuilt shard={} donors={}", shardId, donors);
+                    return true;
+                }
+                reason = "the log or the erasures have changed meanwhile";
+            } catch (IOException | RuntimeException e) {
+                reason = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
             }
-            reason = "the log or the erasures have changed meanwhile";
-        } catch (IOException | RuntimeException e) {
-            reason = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
+        }
+        if (reason.isEmpty()) {
+            return false;
         }
         long nowMs = metadata.runtime().monotonicMs();
         Failure failure = new Failure(donors, reason, nowMs + TIME_SHARE * (nowMs - startedMs));
@@ -138,10 +142,55 @@ final class SegmentRebuilds implements AutoCloseable {
         return false;
     }
 
-    private Optional<Chunk> fetch(int shardId, int donor, Request part) throws IOException {
+    private Optional<SegmentRepair> rebuildGap(int shardId, List<Integer> donors) throws IOException {
+        Optional<GapRebuild> rebuild = shards.inspect(
+                        shardId, log -> log.repairs().rebuildGap())
+                .join()
+                .flatMap(needed -> needed);
+        if (rebuild.isPresent()) {
+            rebuild.get()
+                    .prepare(donors.stream()
+                            .map(donor -> entriesOf(shardId, donor))
+                            .toList());
+        }
+        return rebuild.map(SegmentRepair.class::cast);
+    }
+
+    private Optional<SegmentRepair> rebuildSegments(int shardId, List<Integer> donors) throws IOException {
+        Optional<SegmentRebuild> rebuild = shards.inspect(
+                        shardId, log -> log.repairs().rebuildSegments())
+                .join()
+                .flatMap(needed -> needed);
+        if (rebuild.isPresent()) {
+            rebuild.get()
+                    .prepare(
+                            donors.stream()
+                                    .<SegmentRebuild.Donor>map(donor -> part -> fetch(shardId, donor, part))
+                                    .toList(),
+                            shards.erasures().eraser());
+        }
+        return rebuild.map(SegmentRepair.class::cast);
+    }
+
+    private GapRebuild.Donor entriesOf(int shardId, int donor) {
+        return (fromLsn, toLsn, leaderEpoch) -> {
+            checkRunning();
+            var request = new ReplicaEntriesRequest(metadata.image().clusterId(), shardId, fromLsn, toLsn, leaderEpoch);
+            return ByteBuffer.wrap(peers.send(donor, ReplicationApis.REPLICA_ENTRIES, request, TIMEOUT)
+                    .thenApply(response -> ((ReplicaEntriesResponse) response).entries())
+                    .exceptionally(unreachable -> new byte[0])
+                    .join());
+        };
+    }
+
+    private void checkRunning() throws IOException {
         if (thread.isShutdown()) {
             throw new IOException("this broker is shutting down");
         }
+    }
+
+    private Optional<Chunk> fetch(int shardId, int donor, Request part) throws IOException {
+        checkRunning();
         var request = new ReplicaSegmentRequest(
                 metadata.image().clusterId(),
                 shardId,

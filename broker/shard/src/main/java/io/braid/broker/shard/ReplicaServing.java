@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ final class ReplicaServing extends ShardComponent {
     private final Map<ReplicaInterest, Served> waiting = new LinkedHashMap<>();
     /** The readers by broker id. Each remembers its position in the log. */
     private final Map<Integer, EntryReader> readers = new HashMap<>();
+
+    /** The LSN of the last failed read, whose repetitions are not logged. */
+    private final AtomicLong unreadableLsn = new AtomicLong(-1);
 
     private long reportedNextLsn = -1;
     private long reportedCommitLsn = -1;
@@ -159,11 +163,10 @@ final class ReplicaServing extends ShardComponent {
             whole = response.failed(Errors.NOT_LEADER_OR_FOLLOWER);
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
             // A shortage of buffer memory is temporary, and the follower retries.
-            LOG.error(
-                    "event=replica_read_failed shard={} lsn={}",
-                    host.shardId(),
-                    served.fetch().fetchLsn(),
-                    e);
+            long lsn = served.fetch().fetchLsn();
+            if (unreadableLsn.getAndSet(lsn) != lsn) {
+                LOG.error("event=replica_read_failed shard={} lsn={}", host.shardId(), lsn, e);
+            }
             whole = response.failed(Errors.KAFKA_STORAGE_ERROR);
         }
         served.response().accept(whole);

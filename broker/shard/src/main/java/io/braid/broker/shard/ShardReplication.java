@@ -185,10 +185,10 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
         });
     }
 
-    /** Reopens a log with repaired segments, even if it leads. Returns false if it is offline. Any thread. */
+    /** Reopens a log with repaired segments, even if it leads. Returns false if it is offline, or must first leave the ISR. Any thread. */
     public CompletableFuture<Boolean> reopenWith(int shardId, SegmentRepair repair) {
         return shards.query(shardId, Delivery.QUEUED, false, host -> {
-            if (host.offline()) {
+            if (host.offline() || host.awaitsWithdrawal()) { // A repair may remove the evidence of a lost tail.
                 return false;
             }
             host.log().repairs().restoreAfterClose(repair);
