@@ -127,7 +127,9 @@ class ProduceAndConsumeTest {
         assertThat(run("", "consume listed --header h").err()).contains("--header h is not NAME=VALUE");
 
         run("k".repeat(513) + ":5\n", "produce listed --key-separator :");
-        assertThat(run("", "topics keys listed").err()).contains("keys above 512 bytes");
+        run("m".repeat(40_000) + ":6\n", "produce listed --key-separator :");
+        assertThat(run("", "topics keys listed --prefix k").out()).isEqualTo("k".repeat(513) + "\n");
+        assertThat(run("", "topics keys listed").err()).contains("a key above 32 KiB");
     }
 
     @Test

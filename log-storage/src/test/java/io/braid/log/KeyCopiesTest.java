@@ -441,6 +441,20 @@ class KeyCopiesTest extends CompactedLog {
         assertThat(offsets("kept")).containsExactly(1L);
     }
 
+    @Test
+    void anErasureRemovesTheTermOfALongKey() throws IOException {
+        String erased = "<erased>" + "e".repeat(600);
+        String kept = "k".repeat(600);
+        write(List.of(erased, kept), "v");
+        settle();
+        assertThat(filesHave("<erased>")).isTrue();
+
+        assertThat(purge(erased, 2, false)).isTrue();
+
+        assertThat(filesHave("<erased>")).isFalse();
+        assertThat(offsets(kept)).containsExactly(1L);
+    }
+
     private void write(SimpleRecord... records) {
         log.append(KeyedLog.batch(log.log, TOPIC, 0, Compression.NONE, records));
     }

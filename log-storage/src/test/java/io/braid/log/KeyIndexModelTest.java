@@ -16,6 +16,7 @@ import io.braid.log.state.WouldBlockException;
 import io.braid.log.table.PartitionKey;
 import io.braid.log.table.PartitionState;
 import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.KeyTerms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -267,10 +268,10 @@ class KeyIndexModelTest {
                 for (var key : KeyedLog.byKey(records).entrySet()) {
                     byte[] bytes = KeyedLog.bytes(key.getKey());
                     compare(lookup, bytes, partition, key.getValue(), bounds);
-                    assertThat(bytes.length > 512
-                                    || Collections.binarySearch(listed, bytes, Arrays::compareUnsigned) >= 0)
+                    assertThat(Collections.binarySearch(listed, KeyTerms.of(bytes), Arrays::compareUnsigned) >= 0)
                             .as("%s is listed", key.getKey())
                             .isTrue();
+                    assertThat(lookup.keyOf(KeyTerms.of(bytes))).isEqualTo(bytes);
                 }
                 PartitionState state = replica.log()
                         .tableSnapshot()

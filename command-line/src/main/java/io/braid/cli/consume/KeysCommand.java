@@ -97,8 +97,9 @@ public final class KeysCommand extends ClientCommand {
             next = page.next().map(range::after);
         }
         if (partial) {
-            fail("keys may be missing, because topic " + topic + " has keys above " + KeyApis.MAX_LISTED_KEY_BYTES
-                    + " bytes, or a shard has lost records; see braid health, or print all keys with braid consume");
+            fail(
+                    "keys may be missing, because topic " + topic
+                            + " has a key above 32 KiB in the listed range, or a shard has lost records; see braid health, or print all keys with braid consume");
         }
     }
 

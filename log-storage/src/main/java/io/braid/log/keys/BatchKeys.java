@@ -1,11 +1,13 @@
 package io.braid.log.keys;
 
 import io.braid.log.state.WouldBlockException;
+import io.braid.protocol.keys.KeyTerms;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.KafkaException;
@@ -18,8 +20,8 @@ final class BatchKeys implements AutoCloseable {
     /** A call reads this many records even if the tail is full, so a batch that has only one LSN is never split. */
     private static final int MIN_RECORDS = 1 << 16;
 
-    /** A call adds one entry for all headers of a record once it has added this much, or the tail has this many entries. */
-    private static final int MAX_HEADERS_BYTES = 16 << 20;
+    /** A call adds one entry for all headers of a record, and omits long keys, once it has added this much. For headers, the number of entries counts too. */
+    private static final int MAX_REFERENCES_BYTES = 16 << 20;
 
     private static final int MAX_HEADERS_ROWS = TailOrder.MAX_ROWS - 3 * MIN_RECORDS;
 
@@ -33,7 +35,6 @@ final class BatchKeys implements AutoCloseable {
     private static final int MAX_COPY_BYTES = 32 << 10;
 
     private static final int SHARED_BATCH = 8;
-    private static final int PIECE_BYTES = Names.MAX_KEY_BYTES;
 
     /** The largest decompressed batch that a caller reads without blocking. */
     private static final int MAX_INLINE_BYTES = 64 << 10;
@@ -46,8 +47,12 @@ final class BatchKeys implements AutoCloseable {
     private final KeyTail tail;
     private final long tailLimit;
     private final BufferSupplier buffers = BufferSupplier.create();
-    private final byte[] piece = new byte[PIECE_BYTES];
+
     private final Bytes entry = new Bytes();
+
+    /** The current key, unless it exceeds {@link #MAX_COPY_BYTES}. */
+    private byte[] key = new byte[Names.MAX_KEY_BYTES];
+
     private ByteBuffer decompressed = ByteBuffer.allocate(0);
 
     BatchKeys(KeyHash hash, Decompressor decompressor, KeyTail tail, long tailLimit, boolean mayBlock) {
@@ -77,7 +82,8 @@ final class BatchKeys implements AutoCloseable {
             long maxBytes = Math.max(tailLimit, tail.usedBytes() + MAX_EXCESS_BYTES);
             int maxCopyBytes = BatchHeader.count(batch, at) >= SHARED_BATCH ? MAX_COPY_BYTES : SMALL_BYTES;
             int number = tail.number(topic);
-            long headersEnd = tail.usedBytes() + MAX_HEADERS_BYTES;
+
+            long referencesEnd = tail.usedBytes() + MAX_REFERENCES_BYTES;
             List<ByteBuffer> names = encodedNames(parts);
             for (int added = 0; record.next(); ) {
                 int keyBytes = record.readVarint();
@@ -96,6 +102,8 @@ final class BatchKeys implements AutoCloseable {
                         && tail.usedBytes() < maxBytes;
                 if (copies) {
                     RecordCopy.write(batch, at, record, entry);
+                } else if (KeyTerms.isLong(keyBytes) && tail.usedBytes() < referencesEnd) {
+                    KeyReference.write(key, keyBytes, MAX_COPY_BYTES, entry);
                 }
                 if (addsKey) {
                     tail.add(number, Tags.tag(hashed, partition), record.offset(), entry, nameBytes);
@@ -104,12 +112,12 @@ final class BatchKeys implements AutoCloseable {
                     Optional<List<byte[]>> terms = (copies ? copiedHeaders(nameBytes) : readHeaders(record))
                             .flatMap(headers -> HeaderTerms.of(headers, names))
                             .filter(found -> found.isEmpty()
-                                    || (tail.usedBytes() < headersEnd && tail.size() < MAX_HEADERS_ROWS));
+                                    || (tail.usedBytes() < referencesEnd && tail.size() < MAX_HEADERS_ROWS));
                     for (byte[] term : terms.orElse(ANY_TERM)) {
                         entry.position = 0;
                         entry.put(terms.isPresent() ? Names.HEADERS : Names.ANY_HEADER)
                                 .put(term, 0, term.length);
-                        KeyReference.write(piece, keyBytes, entry);
+                        KeyReference.write(key, keyBytes, Names.MAX_KEY_BYTES, entry);
                         tail.add(
                                 number,
                                 Tags.tag(hash.of(term, 0, term.length), partition),
@@ -170,21 +178,28 @@ final class BatchKeys implements AutoCloseable {
         return done ? RecordStream.ofDecompressed(batch, at, decompressed) : RecordStream.ofStored(batch, at, buffers);
     }
 
-    /** Starts the entry with the space and the term of the key, and returns the key's hash. */
+    /** Starts the entry with the space and the term of the key, and returns the term's hash. */
     private long readName(RecordStream record, int keyBytes) throws IOException {
-        long state = hash.start();
-        for (int left = keyBytes; left > 0; left -= PIECE_BYTES) {
-            record.read(piece, Math.min(left, PIECE_BYTES));
-            state = hash.update(state, piece, 0, Math.min(left, PIECE_BYTES));
-        }
-        long hashed = hash.finish(state, keyBytes);
         entry.position = 0;
-        if (keyBytes <= Names.MAX_KEY_BYTES) {
-            entry.put(Names.KEYS).put(piece, 0, keyBytes);
+        entry.put(Names.KEYS);
+        if (KeyTerms.isLong(keyBytes)) {
+            entry.put(readLongKey(record, keyBytes), 0, KeyTerms.MAX_BYTES);
         } else {
-            entry.put(Names.LONG_KEYS).putFixed(hashed, Integer.BYTES);
+            record.read(key, keyBytes);
+            entry.put(key, 0, keyBytes);
         }
-        return hashed;
+        return hash.of(entry.array, 1, entry.position - 1);
+    }
+
+    /** Returns the key's term. */
+    private byte[] readLongKey(RecordStream record, int keyBytes) throws IOException {
+        int kept = Math.min(keyBytes, MAX_COPY_BYTES);
+        key = key.length < kept ? new byte[kept] : key;
+        record.read(key, kept);
+        MessageDigest digest = KeyTerms.newDigest();
+        digest.update(key, 0, kept);
+        record.transfer(keyBytes - kept, digest::update);
+        return KeyTerms.of(key, digest.digest());
     }
 
     @Override

@@ -122,7 +122,7 @@ final class Block {
         return copyBytes(row) == 0 ? null : new RecordCopy(bytes, copyAt(row), copyBytes(row), knowsSuccessors);
     }
 
-    /** Returns the key in the {@link KeyReference} of a header's entry, or null. */
+    /** Returns the key in the {@link KeyReference} of an entry, or null. */
     byte[] referencedKey(int row) {
         return KeyReference.key(bytes, copyAt(row), copyBytes(row));
     }

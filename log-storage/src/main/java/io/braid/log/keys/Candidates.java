@@ -13,7 +13,7 @@ interface Candidates {
         return null;
     }
 
-    /** Returns the key in the {@link KeyReference} of a header's entry that {@link #next} has returned, or null. */
+    /** Returns the key in the {@link KeyReference} of the entry that {@link #next} has returned, or null. */
     default byte[] referencedKey() throws IOException {
         return null;
     }

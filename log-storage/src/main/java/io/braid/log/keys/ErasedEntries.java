@@ -51,13 +51,10 @@ final class ErasedEntries implements RunMerge.Filter {
             if (partitions.size() == MAX_CACHED_PARTITIONS) {
                 partitions.clear();
             }
-            rule = Names.space(block.bytes, block.nameAt(row)) == Names.LONG_KEYS
-                    ? null
-                    : partitions
-                            .computeIfAbsent(
-                                    block.partition(row),
-                                    (int at) -> erased.records().in(topic, at))
-                            .orElse(null);
+            rule = partitions
+                    .computeIfAbsent(
+                            block.partition(row), (int at) -> erased.records().in(topic, at))
+                    .orElse(null);
         }
         if (rule == null || block.offset(row) >= rule.endOffset()) {
             return RunMerge.Verdict.KEEP;
@@ -65,12 +62,16 @@ final class ErasedEntries implements RunMerge.Filter {
         if (Names.isOfHeader(block.bytes, block.nameAt(row))) {
             return judgeHeader(block, row);
         }
-        if (byHeaders && block.copyBytes(row) == 0) {
+        boolean isLong = Names.hasReferences(block.bytes, block.nameAt(row), block.nameEnd(row));
+        RecordCopy copy = isLong ? null : block.copy(row, false);
+        byte[] key = isLong
+                ? block.referencedKey(row)
+                : Arrays.copyOfRange(block.bytes, block.nameAt(row) + Names.TERM_AT, block.nameEnd(row));
+        if (key == null || (byHeaders && copy == null)) {
             index.addGap(topic); // Only the log knows whether the record is left, so a build decides.
             return RunMerge.Verdict.DROP;
         }
-        byte[] key = Arrays.copyOfRange(block.bytes, block.nameAt(row) + Names.TERM_AT, block.nameEnd(row));
-        if (isErased(key, block.offset(row), block.copy(row, false))) {
+        if (isErased(key, block.offset(row), copy)) {
             return RunMerge.Verdict.DROP;
         }
         rule = byHeaders ? rule : null; // The erasure of a key removes the start of its series.

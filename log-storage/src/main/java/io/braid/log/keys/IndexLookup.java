@@ -2,6 +2,7 @@ package io.braid.log.keys;
 
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.state.CorruptStateException;
+import io.braid.protocol.keys.KeyTerms;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -65,27 +66,38 @@ final class IndexLookup implements KeyLookup {
         final long hashed;
         final long wide;
 
-        Term(byte space, byte[] term) {
+        /** The key by which release 0.5.0 has indexed the term, or null. */
+        final byte[] key;
+
+        Term(byte space, byte[] term, byte[] key) {
+            this.key = key;
             hashed = index.hash().of(term, 0, term.length);
-            name = space == Names.KEYS ? Names.ofKey(topic, term, hashed) : Names.of(topic, space, term);
+            name = Names.of(topic, space, term);
             wide = index.hash().wide(name, name.length);
         }
 
         List<HashRunLookup> hashRuns() {
-            return Names.isOfHeader(name, 0) ? List.of() : hashRuns;
+            return key == null ? List.of() : hashRuns;
+        }
+
+        long keyHash() {
+            return index.hash().of(key, 0, key.length);
         }
     }
 
     private List<Term> termsOfKey(byte[] key) {
-        return List.of(new Term(Names.KEYS, key));
+        return List.of(new Term(Names.KEYS, KeyTerms.of(key), key));
     }
 
     private List<Term> terms(byte[] keyOrValue) {
         return header == null
                 ? termsOfKey(keyOrValue)
                 : List.of(
-                        new Term(Names.HEADERS, Names.headerTerm(ByteBuffer.wrap(header), ByteBuffer.wrap(keyOrValue))),
-                        new Term(Names.ANY_HEADER, new byte[0]));
+                        new Term(
+                                Names.HEADERS,
+                                Names.headerTerm(ByteBuffer.wrap(header), ByteBuffer.wrap(keyOrValue)),
+                                null),
+                        new Term(Names.ANY_HEADER, new byte[0], null));
     }
 
     private void addPartitions(Term term, IntArrayList found) throws IOException {
@@ -96,7 +108,7 @@ final class IndexLookup implements KeyLookup {
                 }
             }
             for (HashRunLookup run : term.hashRuns()) {
-                run.addPartitions(term.hashed, found);
+                run.addPartitions(term.keyHash(), found);
             }
         } catch (CorruptStateException e) {
             throw rebuilding();
@@ -124,21 +136,31 @@ final class IndexLookup implements KeyLookup {
     }
 
     @Override
-    public Keys keys(byte[] prefix, byte[] from) throws IOException {
-        return list(Names.KEYS, prefix, from);
+    public byte[] keyOf(byte[] term) throws IOException {
+        if (!KeyTerms.isLong(term.length)) {
+            return term;
+        }
+        Term wanted = new Term(Names.KEYS, term, null);
+        IntArrayList partitions = new IntArrayList();
+        addPartitions(wanted, partitions);
+        for (int storedAs : partitions.toIntArray()) {
+            for (Union entries = offsets(List.of(wanted), storedAs, Long.MAX_VALUE, false); entries.next() != END; ) {
+                byte[] key = entries.referencedKey();
+                if (key != null) {
+                    return key;
+                }
+            }
+        }
+        return null;
     }
 
     @Override
-    public boolean hasLongKeys() throws IOException {
-        return list(Names.LONG_KEYS, new byte[0], new byte[0]).next() != null;
-    }
-
-    private Keys list(byte space, byte[] prefix, byte[] from) throws IOException {
+    public Keys keys(byte[] prefix, byte[] from) throws IOException {
         if (!hashRuns.isEmpty()) {
             throw rebuilding();
         }
-        NameMerge names =
-                new NameMerge(runs, tails, Names.of(topic, space, prefix), Names.of(topic, space, from), mayBlock);
+        NameMerge names = new NameMerge(
+                runs, tails, Names.of(topic, Names.KEYS, prefix), Names.of(topic, Names.KEYS, from), mayBlock);
         return () -> {
             try {
                 byte[] name = names.next();
@@ -170,7 +192,11 @@ final class IndexLookup implements KeyLookup {
 
     private Union offsets(List<Term> terms, int storedAs, long bound, boolean ascending) {
         long unbounded = ascending ? 0 : Long.MAX_VALUE;
-        Union union = new Union(terms.size() * (tails.size() + runs.size()) + hashRuns.size(), ascending);
+        byte[] name = terms.get(0).name;
+        Union union = new Union(
+                terms.size() * (tails.size() + runs.size()) + hashRuns.size(),
+                ascending,
+                !Names.hasReferences(name, 0, name.length));
         for (Term term : terms) {
             long tag = Tags.tag(term.hashed, storedAs);
             for (KeyTail tail : tails) {
@@ -188,7 +214,8 @@ final class IndexLookup implements KeyLookup {
                 }
             }
             for (HashRunLookup run : term.hashRuns()) {
-                union.add(ascending ? run.ascending(tag, bound) : run.descending(tag, bound), unbounded);
+                long keyTag = Tags.tag(term.keyHash(), storedAs);
+                union.add(ascending ? run.ascending(keyTag, bound) : run.descending(keyTag, bound), unbounded);
             }
         }
         return union;
@@ -245,6 +272,7 @@ final class IndexLookup implements KeyLookup {
     private final class Union implements Offsets {
         private final Candidates[] sources;
         private final boolean ascending;
+        private final boolean hasCopies;
 
         /** The current offset of each source, or a bound on its next one while it is stale. */
         private final long[] heads;
@@ -253,7 +281,8 @@ final class IndexLookup implements KeyLookup {
         private int size;
         private long last = END;
 
-        Union(int capacity, boolean ascending) {
+        Union(int capacity, boolean ascending, boolean hasCopies) {
+            this.hasCopies = hasCopies;
             this.sources = new Candidates[capacity];
             this.ascending = ascending;
             this.heads = new long[capacity];
@@ -314,7 +343,7 @@ final class IndexLookup implements KeyLookup {
         public RecordCopy copy() throws IOException {
             RecordCopy copy = null;
             try {
-                for (int i = 0; i < size && copy == null && last != END; i++) {
+                for (int i = 0; hasCopies && i < size && copy == null && last != END; i++) {
                     copy = heads[i] == last ? sources[i].copy(index.doubts()) : null;
                 }
             } catch (CorruptStateException e) {

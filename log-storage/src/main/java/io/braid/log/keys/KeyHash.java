@@ -11,8 +11,7 @@ import java.nio.ByteOrder;
 final class KeyHash {
     static final int MAX_BITS = 32;
 
-    /** A key may be hashed in pieces, of which all but the last must have a multiple of this size. */
-    static final int STEP_BYTES = 16;
+    private static final int STEP_BYTES = 16;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -42,28 +41,21 @@ final class KeyHash {
 
     /** Returns the hash as a non-negative number. */
     long of(byte[] bytes, int from, int length) {
-        return finish(update(start(), bytes, from, length), length);
+        return (fold(absorb(bytes, from, length) ^ secrets[2], length ^ secrets[3]) * GOLDEN_RATIO)
+                >>> (Long.SIZE - bits);
     }
 
     /** Returns a 64-bit hash of the start of an array, whatever {@link #bits} is. */
     long wide(byte[] bytes, int length) {
-        return fold(fold(update(start(), bytes, 0, length) ^ secrets[2], length ^ secrets[3]), GOLDEN_RATIO);
+        return fold(fold(absorb(bytes, 0, length) ^ secrets[2], length ^ secrets[3]), GOLDEN_RATIO);
     }
 
-    long start() {
-        return secrets[0];
-    }
-
-    long update(long state, byte[] bytes, int from, int length) {
-        long next = state;
+    private long absorb(byte[] bytes, int from, int length) {
+        long next = secrets[0];
         for (int at = from, left = length; left > 0; at += STEP_BYTES, left -= STEP_BYTES) {
             next = fold(word(bytes, at, left) ^ secrets[1], word(bytes, at + Long.BYTES, left - Long.BYTES) ^ next);
         }
         return next;
-    }
-
-    long finish(long state, int keyBytes) {
-        return (fold(state ^ secrets[2], keyBytes ^ secrets[3]) * GOLDEN_RATIO) >>> (Long.SIZE - bits);
     }
 
     /** Reads up to eight bytes, padded with zeros. */

@@ -1,12 +1,13 @@
 package io.braid.log.keys;
 
+import io.braid.protocol.keys.KeyTerms;
 import java.io.IOException;
 
 /**
  * Finds the <em>candidate</em> offsets of keys in one topic of a shard. Every committed record of a key is a candidate,
  * including the records of open and aborted transactions. Records with a null key and control records are not indexed.
  *
- * <p>A candidate without a {@linkplain Offsets#copy copy} may have another key with the same hash, so the caller must read it
+ * <p>A candidate without a {@linkplain Offsets#copy copy} may have another key if release 0.5.0 has indexed it, so the caller must read it
  * from the log. Any candidate may be erased, lost, removed by compaction, or be below the log start offset or beyond the high watermark of the caller's snapshot. Its
  * partition may be a copy that a move has left behind or has not completed.
  *
@@ -31,10 +32,10 @@ public interface KeyLookup extends AutoCloseable {
         byte[] recordKey();
     }
 
-    /** Iterates over keys in the order of their unsigned bytes. */
+    /** Iterates over the {@linkplain KeyTerms terms} of keys, in the order of their unsigned bytes. */
     @FunctionalInterface
     interface Keys {
-        /** Returns null after the last key. */
+        /** Returns null after the last term. */
         byte[] next() throws IOException;
     }
 
@@ -42,13 +43,13 @@ public interface KeyLookup extends AutoCloseable {
     int[] partitions(byte[] key) throws IOException;
 
     /**
-     * Returns the keys with a candidate and a prefix, from a key on. Omits keys above {@value Names#MAX_KEY_BYTES} bytes.
+     * Returns the terms with a candidate and a prefix, from a term on.
      * The first step visits all entries that are not in a run yet.
      */
     Keys keys(byte[] prefix, byte[] from) throws IOException;
 
-    /** Returns whether the topic may have keys that are too long for {@link #keys}. */
-    boolean hasLongKeys() throws IOException;
+    /** Returns the key of a term that {@link #keys} has returned, or null if the index has no {@link KeyReference} to it. */
+    byte[] keyOf(byte[] term) throws IOException;
 
     /** Returns whether a key has a candidate above an offset, even in a lookup for a header. */
     boolean hasLater(byte[] key, int storedAs, long offset) throws IOException;

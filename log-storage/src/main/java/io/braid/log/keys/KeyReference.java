@@ -3,17 +3,18 @@ package io.braid.log.keys;
 import java.util.Arrays;
 
 /**
- * The data of a header's entry, which leads to the record's copy and lets an erasure recognize the entry. It is the byte 1 and
- * the record's key, the byte 0 for a record without a key, or empty for a key that is stored as a hash. Stateless.
+ * The data of an entry whose name lacks the record's key, because it has a header or the term of a long key. It leads to the key's
+ * entries, and lets an erasure recognize the entry. It is the byte 1 and the key, the byte 0 for a record without a key, or empty
+ * if the key is too long. Stateless.
  */
 final class KeyReference {
     private KeyReference() {}
 
     /** @param keyBytes negative for a record without a key */
-    static void write(byte[] key, int keyBytes, Bytes out) {
+    static void write(byte[] key, int keyBytes, int maxBytes, Bytes out) {
         if (keyBytes < 0) {
             out.put(0);
-        } else if (keyBytes <= Names.MAX_KEY_BYTES) {
+        } else if (keyBytes <= maxBytes) {
             out.put(1).put(key, 0, keyBytes);
         }
     }

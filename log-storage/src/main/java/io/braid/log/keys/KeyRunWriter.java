@@ -73,7 +73,7 @@ final class KeyRunWriter implements AutoCloseable {
         if (newName || (block.isEmpty() && group.size() == 0)) {
             group.addToFilter(hash.wide(name.array, name.position));
         }
-        int kept = keepsCopies || Names.isOfHeader(names, nameAt) ? copyBytes : 0;
+        int kept = keepsCopies || Names.hasReferences(names, nameAt, nameEnd) ? copyBytes : 0;
         block.add(name, newName, inPartition, newName || inPartition != partition ? -1 : offset, atOffset, kept)
                 .put(copies, copyAt, kept);
         partition = inPartition;

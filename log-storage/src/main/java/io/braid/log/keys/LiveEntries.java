@@ -97,7 +97,7 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
         }
         long offset = block.offset(row);
         boolean removed = offset < bounds.checkedEnd() && !bounds.survivors().contains(offset);
-        if (Names.isOfHeader(block.bytes, block.nameAt(row))) {
+        if (Names.hasReferences(block.bytes, block.nameAt(row), block.nameEnd(row))) {
             return offset < bounds.startOffset() || removed ? RunMerge.Verdict.DROP : RunMerge.Verdict.KEEP;
         }
         // Compaction continues during the merge, so a removed tombstone may be the only sign that a kept record is

@@ -1,5 +1,6 @@
 package io.braid.log.keys;
 
+import io.braid.protocol.keys.KeyTerms;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
@@ -11,11 +12,8 @@ import org.apache.kafka.common.Uuid;
 final class Names {
     static final int TOPIC_BYTES = 16;
 
-    /** The space whose terms are keys. */
+    /** The space of {@link KeyTerms}. The entries of a long key have a {@link KeyReference} instead of a copy. */
     static final byte KEYS = 0;
-
-    /** The space whose terms are the hashes of longer keys. Its entries have no copies. */
-    static final byte LONG_KEYS = 1;
 
     /**
      * The space whose terms are the length of a header's name in one byte, the name, and as much of the value as fits. Its
@@ -26,9 +24,9 @@ final class Names {
     /** Like {@link #HEADERS}, for the records with too many headers. Its only term is empty, and matches every header. */
     static final byte ANY_HEADER = 3;
 
-    static final int MAX_KEY_BYTES = 512;
+    static final int MAX_KEY_BYTES = KeyTerms.HEAD_BYTES;
     static final int TERM_AT = TOPIC_BYTES + 1;
-    static final int MAX_BYTES = TERM_AT + MAX_KEY_BYTES;
+    static final int MAX_BYTES = TERM_AT + KeyTerms.MAX_BYTES;
 
     private Names() {}
 
@@ -39,15 +37,6 @@ final class Names {
                 .put(space)
                 .put(term)
                 .array();
-    }
-
-    static byte[] ofKey(Uuid topic, byte[] key, long hash) {
-        return key.length <= MAX_KEY_BYTES
-                ? of(topic, KEYS, key)
-                : of(
-                        topic,
-                        LONG_KEYS,
-                        ByteBuffer.allocate(Integer.BYTES).putInt((int) hash).array());
     }
 
     static byte[] headerTerm(ByteBuffer name, ByteBuffer value) {
@@ -67,6 +56,11 @@ final class Names {
 
     static boolean isOfHeader(byte[] bytes, int at) {
         return space(bytes, at) >= HEADERS;
+    }
+
+    /** Returns whether the entries of a name have a {@link KeyReference} instead of a copy. */
+    static boolean hasReferences(byte[] bytes, int at, int end) {
+        return isOfHeader(bytes, at) || KeyTerms.isLong(end - at - TERM_AT);
     }
 
     static Uuid topic(byte[] bytes, int at) {

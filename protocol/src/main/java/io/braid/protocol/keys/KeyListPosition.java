@@ -3,23 +3,17 @@ package io.braid.protocol.keys;
 import io.braid.protocol.message.ByteReader;
 import io.braid.protocol.message.ByteWriter;
 import io.braid.protocol.message.MalformedException;
-import java.util.Arrays;
 import java.util.Base64;
 import org.apache.kafka.common.Uuid;
 
 /**
  * A point in the sorted keys of a topic. It stays valid through any change of that topic.
  *
- * @param from the lowest key that may follow
+ * @param from the lowest {@linkplain KeyTerms term} that may follow
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody changes or compares it
 public record KeyListPosition(Uuid topicId, byte[] from) {
     private static final byte FORMAT = 2;
-
-    /** Returns the lowest key above a given one. */
-    public static byte[] successor(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
-    }
 
     /**
      * Parses the result of {@link #toText}.
@@ -32,7 +26,7 @@ public record KeyListPosition(Uuid topicId, byte[] from) {
             boolean known = in.readByte() == FORMAT;
             KeyListPosition position = new KeyListPosition(in.readUuid(), in.readBytes());
             in.expectEnd();
-            if (!known || position.from.length > KeyApis.MAX_LISTED_KEY_BYTES + 1) {
+            if (!known || position.from.length > KeyTerms.MAX_BYTES + 1) {
                 throw new MalformedException("unknown format");
             }
             return position;

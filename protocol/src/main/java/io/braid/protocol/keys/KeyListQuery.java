@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param after the {@link KeyList#next} of the previous page
  * @param withContent whether the latest records have their values and headers
- * @param maxBytes the limit on the {@link KeyRecord#chargedBytes} of such records, which only the first may exceed
+ * @param maxBytes the limit on the {@link KeyRecord#chargedBytes} of such records, or else on the bytes of the keys, which only the first may exceed
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody changes or compares it
 public record KeyListQuery(
@@ -17,9 +17,9 @@ public record KeyListQuery(
         if (limit < 1 || limit > KeyApis.MAX_LISTED_KEYS) {
             throw new IllegalArgumentException("limit=" + limit + " is not from 1 to " + KeyApis.MAX_LISTED_KEYS);
         }
-        if (prefix.length > KeyApis.MAX_LISTED_KEY_BYTES) {
+        if (prefix.length > KeyApis.MAX_PREFIX_BYTES) {
             throw new IllegalArgumentException("prefix=" + KeyText.quote(prefix) + " has " + prefix.length
-                    + " bytes, but a listing has only keys of up to " + KeyApis.MAX_LISTED_KEY_BYTES);
+                    + " bytes, but the maximum is " + KeyApis.MAX_PREFIX_BYTES);
         }
     }
 }

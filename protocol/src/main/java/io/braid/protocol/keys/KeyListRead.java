@@ -19,7 +19,7 @@ final class KeyListRead extends LeaderRounds<KeyList> {
     private long bytes;
     private boolean partial;
 
-    /** The lowest key that the page has not covered, or null after the last. */
+    /** The lowest term that the page has not covered, or null after the last. */
     private byte[] from;
 
     /** The lowest limit of the next round. It doubles, so that deleted keys need few rounds. */
@@ -86,7 +86,7 @@ final class KeyListRead extends LeaderRounds<KeyList> {
                 return unsupported(response, "listing keys");
             }
             Listed listed = response.listed().get();
-            listed.keys().forEach(one -> found.merge(one.key(), one, KeyListRead::newer));
+            listed.keys().forEach(one -> found.merge(KeyTerms.of(one.key()), one, KeyListRead::newer));
             partial |= listed.partial();
             if (listed.next().isPresent()
                     && (end == null || Arrays.compareUnsigned(listed.next().get(), end) < 0)) {
@@ -117,13 +117,13 @@ final class KeyListRead extends LeaderRounds<KeyList> {
 
     /** Returns false if the page has no room. */
     private boolean add(ListedKey one) {
-        long size = query.withContent() ? one.latest().chargedBytes() : 0;
+        long size = query.withContent() ? one.latest().chargedBytes() : one.key().length;
         if (keys.size() == query.limit() || (!keys.isEmpty() && bytes + size > query.maxBytes())) {
             return false;
         }
         keys.add(one);
         bytes += size;
-        from = KeyListPosition.successor(one.key());
+        from = KeyTerms.after(one.key());
         return true;
     }
 

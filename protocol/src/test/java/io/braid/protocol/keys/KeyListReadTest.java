@@ -83,8 +83,7 @@ class KeyListReadTest {
                 all.stream().limit(1L + random.nextInt(listing.limit())).toList();
         Optional<byte[]> next = some.size() == all.size()
                 ? Optional.empty()
-                : Optional.of(
-                        KeyListPosition.successor(some.get(some.size() - 1).key()));
+                : Optional.of(KeyTerms.after(some.get(some.size() - 1).key()));
         return ofRelease050(request.broker(), BROKERS).withListed(Optional.of(new Listed(some, next, false)));
     }
 

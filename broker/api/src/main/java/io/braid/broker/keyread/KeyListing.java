@@ -1,8 +1,9 @@
 package io.braid.broker.keyread;
 
 import io.braid.log.keys.KeyLookup;
-import io.braid.protocol.keys.KeyListPosition;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyRecord;
+import io.braid.protocol.keys.KeyTerms;
 import io.braid.protocol.keys.ReadKeysRequest.Listing;
 import io.braid.protocol.keys.ReadKeysResponse.Listed;
 import io.braid.protocol.keys.ReadKeysResponse.ListedKey;
@@ -23,36 +24,51 @@ final class KeyListing {
         private final ShardRead shard;
         private KeyLookup lookup;
         private KeyLookup.Keys keys;
+
+        /** The current term and its key. Both are null after the last. */
         private byte[] head;
+
+        private byte[] key;
 
         Source(ShardRead shard) {
             this.shard = shard;
         }
 
-        /** Returns the first key that the listing has not passed, or null. */
+        /** Returns the first term that the listing has not passed, or null. */
         @SuppressWarnings("ReferenceEquality")
         byte[] peek() throws IOException {
             if (lookup != shard.lookup()) {
                 work.checkSlice();
                 keys = shard.lookup().keys(listing.prefix(), from);
-                head = keys.next();
+                advance();
                 partial |= shard.mayLackKeys();
                 lookup = shard.lookup();
                 work.spend(ReadWork.LOOKUP_BYTES);
             }
-            while (head != null && (Arrays.compareUnsigned(head, from) < 0 || shard.isErased(head))) {
+            while (head != null && (Arrays.compareUnsigned(head, from) < 0 || key == null || shard.isErased(key))) {
                 work.checkSlice();
-                head = keys.next();
+                partial |= key == null;
+                advance();
                 work.spend(ReadWork.LOOKUP_BYTES);
             }
             return head;
         }
+
+        private void advance() throws IOException {
+            byte[] term = keys.next();
+            key = term == null ? null : shard.lookup().keyOf(term);
+            head = term;
+        }
     }
+
+    /** The candidates end at this size, which only long keys reach. */
+    private static final int MAX_KEY_BYTES = KeyApis.MAX_LISTED_KEYS * KeyTerms.HEAD_BYTES;
 
     private final Listing listing;
     private final ReadWork work;
     private final List<Source> sources;
     private final List<byte[]> candidates = new ArrayList<>();
+    private int keyBytes;
     private byte[] from;
     private boolean ended;
     private boolean partial;
@@ -66,22 +82,23 @@ final class KeyListing {
 
     /** Returns up to the limit of keys, in order. The shards must be open. */
     List<byte[]> candidates() throws IOException {
-        for (byte[] next = next(); next != null; next = next()) {
-            if (candidates.size() == listing.limit()) {
+        for (Source next = next(); next != null; next = next()) {
+            if (candidates.size() == listing.limit() || keyBytes >= MAX_KEY_BYTES) {
                 return candidates;
             }
-            candidates.add(next);
-            from = KeyListPosition.successor(next);
+            candidates.add(next.key);
+            keyBytes += next.key.length;
+            from = KeyTerms.after(next.key);
         }
         ended = true;
         return candidates;
     }
 
-    private byte[] next() throws IOException {
-        byte[] first = null;
+    private Source next() throws IOException {
+        Source first = null;
         for (Source source : sources) {
-            byte[] key = source.peek();
-            first = key != null && (first == null || Arrays.compareUnsigned(key, first) < 0) ? key : first;
+            byte[] term = source.peek();
+            first = term != null && (first == null || Arrays.compareUnsigned(term, first.head) < 0) ? source : first;
         }
         return first;
     }
@@ -102,7 +119,7 @@ final class KeyListing {
             }
             covered++;
         }
-        byte[] next = covered == 0 ? listing.from() : KeyListPosition.successor(candidates.get(covered - 1));
+        byte[] next = covered == 0 ? listing.from() : KeyTerms.after(candidates.get(covered - 1));
         return new Listed(keys, ended && covered == candidates.size() ? Optional.empty() : Optional.of(next), partial);
     }
 }

@@ -12,6 +12,7 @@ import io.braid.protocol.Principal;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyReadException;
+import io.braid.protocol.keys.KeyTerms;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysRequest.Listing;
 import io.braid.protocol.keys.ReadKeysResponse;
@@ -112,12 +113,16 @@ public final class KeyLoads {
                 "limit",
                 listing.limit(),
                 "the range is 1 to " + KeyApis.MAX_LISTED_KEYS);
-        int longest = Math.max(listing.prefix().length, listing.from().length - 1);
         require(
-                longest <= KeyApis.MAX_LISTED_KEY_BYTES,
-                "key length",
-                longest,
-                "the maximum is " + KeyApis.MAX_LISTED_KEY_BYTES);
+                listing.prefix().length <= KeyApis.MAX_PREFIX_BYTES,
+                "prefix length",
+                listing.prefix().length,
+                "the maximum is " + KeyApis.MAX_PREFIX_BYTES);
+        require(
+                listing.from().length <= KeyTerms.MAX_BYTES + 1,
+                "from length",
+                listing.from().length,
+                "use next from the previous page");
     }
 
     private static void require(boolean valid, String name, long value, String cause) {

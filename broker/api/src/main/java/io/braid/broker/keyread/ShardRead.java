@@ -122,8 +122,8 @@ final class ShardRead {
     }
 
     /** Returns whether a listing may omit keys of this shard. */
-    boolean mayLackKeys() throws IOException {
-        return index.lacksRecords() || index.hasGivenUp(topic.id()) || lookup().hasLongKeys();
+    boolean mayLackKeys() {
+        return index.lacksRecords() || index.hasGivenUp(topic.id());
     }
 
     /** Returns whether an unfinished erasure covers all candidates of a key in this shard. */

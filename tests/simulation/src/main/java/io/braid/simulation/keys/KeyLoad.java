@@ -39,7 +39,7 @@ import org.apache.kafka.common.errors.UnknownServerException;
 
 /** The clients of the keyed topics. In each round, all of them use the same topic, and mostly the same key. */
 final class KeyLoad extends Actor {
-    private static final List<String> KEYS = List.of("", "a", "b", "ab", "\u00e4/" + "long".repeat(20));
+    private static final List<String> KEYS = List.of("", "a", "b", "ab", "\u00e4/" + "long".repeat(130));
     private static final int ROUND_MS = 300;
     private static final Duration DELIVERY = Duration.ofSeconds(10);
 

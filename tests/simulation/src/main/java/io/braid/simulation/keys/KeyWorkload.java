@@ -45,6 +45,13 @@ public final class KeyWorkload extends Actor implements Workload {
                     "keys",
                     cluster -> Probes.skip("io.braid.log.keys.OpenIndex.tryCatchUp", true)),
             new Bug(
+                    "listing-omits-long-keys",
+                    "a listing omits the keys above 512 bytes without saying so",
+                    "keys",
+                    cluster -> Probes.around(
+                            "io.braid.broker.keyread.ShardRead.isErased",
+                            call -> call.argument(byte[].class).length > 512 ? true : call.proceed())),
+            new Bug(
                     "key-append-ignores-tail",
                     "a conditional append ignores the records of its key that are not committed yet",
                     "keys",

@@ -112,7 +112,7 @@ class ListingsAndHeadersTest {
         for (int i = 0; i < 150; i++) {
             String key = random.nextInt(10) == 0
                     ? null
-                    : (random.nextBoolean() ? "a/" : "b/") + random.nextInt(40 + 20 * round);
+                    : (random.nextBoolean() ? "a/" : "b/") + padded(random.nextInt(40 + 20 * round));
             String value = random.nextInt(6) == 0 ? null : "v" + i + "-".repeat(random.nextInt(20) == 0 ? 40_000 : 0);
             Integer partition =
                     anyPartitionBelow == 0 ? null : (Integer) (i < 3 ? 0 : random.nextInt(anyPartitionBelow));
@@ -128,6 +128,11 @@ class ListingsAndHeadersTest {
             producer.send(record);
         }
         producer.flush();
+    }
+
+    /** Gives every seventh key a size above that of a term. */
+    private static String padded(int number) {
+        return number + (number % 7 == 3 ? "-".repeat(400 * number) : "");
     }
 
     private void compareWithScan(String topic) {
@@ -213,9 +218,10 @@ class ListingsAndHeadersTest {
     void erasureRemovesKeysAndHeaderValuesFromResultsAndFiles() throws Exception {
         cluster.createTopic(
                 "people", 3, Map.of("key.index", "true", HEADERS, "email,type", "key.partitioner", "murmur2"));
-        String longKey = "L".repeat(600);
+        String longKey = "SECRET-LONG" + "L".repeat(600);
+        String hugeKey = "SECRET-HUGE" + "H".repeat(40_000);
         try (var producer = cluster.node(1).producer()) {
-            for (String key : List.of("SECRET-KEY", "bob", longKey)) {
+            for (String key : List.of("SECRET-KEY", "bob", longKey, hugeKey)) {
                 for (int valueBytes : new int[] {1, 40_000}) {
                     var record = new ProducerRecord<>("people", bytes(key), new byte[valueBytes]);
                     record.headers()
@@ -227,13 +233,15 @@ class ListingsAndHeadersTest {
         }
         TestHttpClient http = nodes.get(1);
         String topic = "/v1/topics/people";
-        assertThat(get(http, topic + "/keys").toString())
-                .isEqualTo("{\"keys\":[{\"key\":\"SECRET-KEY\"},{\"key\":\"bob\"}],\"partial\":true}");
+        assertThat(get(http, topic + "/keys").path("partial").asBoolean()).isTrue();
+        assertThat(get(http, topic + "/keys?prefix=SECRET-L").toString())
+                .isEqualTo("{\"keys\":[{\"key\":\"" + longKey + "\"}]}");
         JsonNode before = get(http, topic + "/headers/email/SECRET-MAIL");
-        assertThat(before.path("records")).hasSize(4);
+        assertThat(before.path("records")).hasSize(6);
 
         Reply erasure = http.post(
-                "/v1/erasures", "{'topic': 'people', 'keys': ['SECRET-KEY', '" + longKey + "'], 'deadline': '1s'}");
+                "/v1/erasures",
+                "{'topic': 'people', 'keys': ['SECRET-KEY', '" + longKey + "', '" + hugeKey + "'], 'deadline': '1s'}");
         assertThat(erasure.status()).as(erasure.text()).isBetween(200, 202);
         Waits.await("the keys are hidden")
                 .until(() -> list(http, topic + "/keys?").size() == 1
@@ -260,8 +268,25 @@ class ListingsAndHeadersTest {
                             .isFalse();
                     return files.contains("KEPT-MAIL");
                 });
+        assertThat(get(http, topic + "/keys").toString()).isEqualTo("{\"keys\":[{\"key\":\"bob\"}]}");
         assertThat(read(http, topic + "/headers/email/SECRET-MAIL?")).isEmpty();
         assertThat(read(http, topic + "/headers/type/t?")).hasSize(2).allMatch(record -> record.contains("bob"));
+    }
+
+    @Test
+    void keysThatShareTheirStartAreListedOnceInPagesOfAnySize() throws Exception {
+        cluster.createTopic("alike", 5, Map.of("key.index", "true", "key.partitioner", "murmur2"));
+        List<String> keys = IntStream.range(0, 30)
+                .mapToObj(i -> LONG_VALUE + "-".repeat(1000 * i))
+                .toList();
+        try (var producer = cluster.node(1).producer()) {
+            keys.forEach(key -> producer.send(new ProducerRecord<>("alike", bytes(key), bytes("v"))));
+            producer.send(new ProducerRecord<>("alike", bytes(keys.get(0)), null));
+        }
+        List<JsonNode> all = list(nodes.get(0), "/v1/topics/alike/keys?prefix=xx");
+
+        assertThat(all).map(row -> row.path("key").asText()).containsExactlyInAnyOrderElementsOf(keys.subList(1, 30));
+        assertThat(list(nodes.get(1), "/v1/topics/alike/keys?limit=4")).isEqualTo(all);
     }
 
     /** Returns the bytes of all runs, followed by the data of their zstd frames. */
