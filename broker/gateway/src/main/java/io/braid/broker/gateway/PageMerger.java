@@ -1,5 +1,8 @@
 package io.braid.broker.gateway;
 
+import io.braid.protocol.page.PageResponse;
+import org.apache.kafka.common.protocol.ApiMessage;
+import java.util.Collection;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.ListPageResponse;
@@ -16,7 +19,7 @@ import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionS
 import org.apache.kafka.common.protocol.Errors;
 
 /** Merges one page from each broker into a cluster-wide page. Stateless. */
-final class PageMerger {
+public final class PageMerger {
     /** The maximum number of entries in a merged page, the same as in a single broker's page. */
     static final int MAX_PAGE_SIZE = 10_000;
 
@@ -25,17 +28,37 @@ final class PageMerger {
 
     private PageMerger() {}
 
+    /** Merges the pages of groups or transactions of some brokers, or returns the first error. There must be at least one page. */
+    public static ApiMessage merge(Collection<ApiMessage> pages, boolean partial) {
+        for (ApiMessage page : pages) {
+            if (((PageResponse) page).error() != Errors.NONE) {
+                return page;
+            }
+        }
+        return pages.iterator().next() instanceof GroupsPageResponse
+                ? groups(pages.stream().map(GroupsPageResponse.class::cast).toList(), partial)
+                : transactions(pages.stream().map(ListPageResponse.class::cast).toList(), partial);
+    }
+
     static GroupsPageResponse groups(List<GroupsPageResponse> responses) {
+        return groups(responses, false);
+    }
+
+    private static GroupsPageResponse groups(List<GroupsPageResponse> responses, boolean partial) {
         Page<Group> page = join(
                 responses.stream()
                         .map(response -> new Page<>(response.groups(), response.next()))
                         .toList(),
                 Group::id);
         return new GroupsPageResponse(page.entries(), page.next())
-                .withPartial(responses.stream().anyMatch(GroupsPageResponse::partial));
+                .withPartial(partial || responses.stream().anyMatch(GroupsPageResponse::partial));
     }
 
     static ListPageResponse transactions(List<ListPageResponse> responses) {
+        return transactions(responses, false);
+    }
+
+    private static ListPageResponse transactions(List<ListPageResponse> responses, boolean partial) {
         Page<TransactionState> page = join(
                 responses.stream()
                         .map(response -> new Page<>(
@@ -44,7 +67,7 @@ final class PageMerger {
                         .toList(),
                 TransactionState::transactionalId);
         return ListPageResponse.ofTransactions(
-                page.entries(), page.next(), responses.stream().anyMatch(ListPageResponse::partial));
+                page.entries(), page.next(), partial || responses.stream().anyMatch(ListPageResponse::partial));
     }
 
     /**

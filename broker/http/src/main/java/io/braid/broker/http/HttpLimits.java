@@ -35,6 +35,9 @@ public final class HttpLimits {
     /** The time after which a list stops requesting the details of its entries, and ends the page. */
     public static final int MAX_LOOKUP_SECONDS = 5;
 
+    /** The time after which a listing continues without the figures of a broker. */
+    public static final int MAX_BROKER_WAIT_MS = 3000;
+
     public static final int MAX_READ_PARTITIONS = 256;
     public static final int MAX_RESET_PARTITIONS = 10_000;
     public static final int MAX_CONNECTIONS = 1500;

@@ -40,7 +40,7 @@ public final class PageCollector<T> {
     public record Page<T>(List<T> entries, String next, boolean partial) {
         /** The reason for a partial page, for an operator. */
         public static final String UNAVAILABLE =
-                "a coordinator partition has no leader or does not fit in memory; find it with braid health";
+                "a coordinator partition has no reachable leader or does not fit in memory; find it with braid health";
 
         public Page(List<T> entries, String next) {
             this(entries, next, false);

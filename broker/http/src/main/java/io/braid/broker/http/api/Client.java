@@ -1,5 +1,13 @@
 package io.braid.broker.http.api;
 
+import io.braid.broker.gateway.PageMerger;
+import io.braid.broker.operator.OperatorResponse;
+import org.apache.kafka.common.errors.RetriableException;
+import io.braid.protocol.json.Fields;
+import io.braid.broker.http.HttpLimits;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.List;
+import java.util.Set;
 import io.braid.broker.access.Caller;
 import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
@@ -64,6 +72,7 @@ public final class Client implements RequestSender, AutoCloseable {
     private final Executor threads;
     private final Request.Peer peer;
     private final ConnectionState connection;
+    private final Set<Integer> unresponsive = new ConcurrentSkipListSet<>();
     private final AtomicInteger throttleMs = new AtomicInteger();
     private volatile Optional<HolderQuotas.Holder> holder = Optional.empty();
 
@@ -184,14 +193,56 @@ public final class Client implements RequestSender, AutoCloseable {
         return (request, version) -> request(OptionalInt.of(id), request, version);
     }
 
-    /** Runs an operation on every running broker. Returns the results by broker id, and omits brokers that fail. */
+    /**
+     * Returns a sender for queries that a response can do without. After one of them has exceeded
+     * {@link HttpLimits#MAX_BROKER_WAIT_MS}, the later ones fail immediately.
+     */
+    public RequestSender optionalBroker(int id) {
+        return (request, version) -> unresponsive.contains(id)
+                ? CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception())
+                : runtime()
+                        .orTimeout(broker(id).exchange(request, version), HttpLimits.MAX_BROKER_WAIT_MS)
+                        .whenCompleteAsync((response, failure) -> {
+                                    if (failure != null || (response instanceof OperatorResponse reply && isUnreachable(reply.error()))) {
+                                        unresponsive.add(id);
+                                    }
+                                },
+                                threads);
+    }
+
+    /** Returns whether an {@link #optionalBroker} has failed to respond. */
+    public boolean isUnresponsive(int brokerId) {
+        return unresponsive.contains(brokerId);
+    }
+
+    private static boolean isUnreachable(Errors error) {
+        return error == Errors.BROKER_NOT_AVAILABLE || error.exception() instanceof RetriableException;
+    }
+
+    /** Returns the field that names each {@link #optionalBroker} that has not responded, if there is one. */
+    public Fields unresponsiveBrokers() {
+        return new Fields().withIf(!unresponsive.isEmpty(), "unresponsiveBrokers", List.copyOf(unresponsive));
+    }
+
+    /** Runs an operation on every running broker. Returns the results by broker id, and omits brokers that fail or are late. */
     public <T> CompletableFuture<Map<Integer, T>> onAllBrokers(
             ClusterImage image, Function<RequestSender, CompletableFuture<T>> operation) {
         Map<Integer, T> results = Collections.synchronizedMap(new TreeMap<>());
         return Futures.all(Cluster.runningBrokers(image).stream()
-                        .map(id -> operation.apply(broker(id)).thenAccept(result -> results.put(id, result)))
+                        .map(id -> operation.apply(optionalBroker(id)).thenAccept(result -> results.put(id, result)))
                         .toList())
                 .handle((done, failure) -> results);
+    }
+
+    /** Returns a sender for pages of groups or transactions. A page is partial if a broker is late. */
+    public RequestSender coordinators(ClusterImage image) {
+        return (request, version) -> onAllBrokers(image, broker -> broker.exchange((ApiMessage) request.duplicate(), version))
+                .thenApply(pages -> {
+                    if (pages.isEmpty()) {
+                        throw HttpError.of(Errors.COORDINATOR_NOT_AVAILABLE);
+                    }
+                    return PageMerger.merge(pages.values(), !unresponsive.isEmpty());
+                });
     }
 
     private CompletableFuture<ApiMessage> request(OptionalInt broker, ApiMessage request, int version) {

@@ -1,5 +1,6 @@
 package io.braid.broker.http.cluster;
 
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.handler.Futures;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Collects the inputs of {@link HealthIssues} from the brokers and the quorum. Stateless. */
 final class Health {
-    private static final long TIMEOUT_S = 10;
     private static final double MIN_FREE_RATIO = 0.1;
 
     private Health() {}
@@ -40,7 +40,7 @@ final class Health {
                 .exceptionally(
                         failure -> new DescribeHealthResponse(Errors.BROKER_NOT_AVAILABLE, "the request failed"));
         var late = new DescribeHealthResponse(Errors.REQUEST_TIMED_OUT, "the request timed out");
-        return client.runtime().completeOnTimeout(report, late, TimeUnit.SECONDS.toMillis(TIMEOUT_S));
+        return client.runtime().completeOnTimeout(report, late, HttpLimits.MAX_BROKER_WAIT_MS);
     }
 
     /**

@@ -34,7 +34,7 @@ final class ShardList {
         return call.client()
                 .onAllBrokers(image, broker -> broker.call(new ShardStatsRequest(), ShardStatsResponse.class))
                 .thenApply(ReplicaStatuses::new)
-                .thenApply(statuses -> page.toResponse("shards", shard -> fields(shard, statuses)));
+                .thenApply(statuses -> page.toResponse("shards", shard -> fields(shard, statuses), call.client().unresponsiveBrokers()));
     }
 
     private static Fields fields(ShardImage shard, ReplicaStatuses statuses) {

@@ -26,14 +26,14 @@ final class GroupList {
     private GroupList() {}
 
     /** A substring search covers one page of the coordinators, and reports how many groups that is. */
-    static CompletableFuture<Response> page(Call call) {
+    static CompletableFuture<Response> page(Cluster cluster, Call call) {
         Paging paging = Paging.of(call.query());
         boolean recent = call.query().flag("recent");
         boolean withLag = call.query().flag("lag");
         Client client = call.client();
         GroupsPageRequest request =
                 new GroupsPageRequest(call.query().text("prefix", ""), paging.after(), List.of(), List.of());
-        return groups(client, request)
+        return groups(cluster, client, request)
                 .thenCompose(all -> all.filter(group -> paging.matches(group.id()))
                         .limit(paging.limit(), Group::id)
                         .lookUp(
@@ -46,7 +46,7 @@ final class GroupList {
                                                 : CompletableFuture.completedFuture(Optional.<GroupLag>empty()))
                                         .thenCompose(lag -> row(client, group, lag)))
                         .thenApply(page -> page.toResponse(
-                                "groups", GroupList::fields, all.scanned(paging, Group::id, page.next()))));
+                                "groups", GroupList::fields, all.scanned(paging, Group::id, page.next()).withAll(client.unresponsiveBrokers()))));
     }
 
     /** Lists the groups that have committed offsets or assigned partitions in a topic, with their lag in it. */
@@ -55,7 +55,7 @@ final class GroupList {
         boolean recent = call.query().flag("recent");
         Paging paging = Paging.of(call.query());
         Client client = call.client();
-        return groups(client, GroupsPageRequest.consuming(topic, paging.after()))
+        return groups(cluster, client, GroupsPageRequest.consuming(topic, paging.after()))
                 .thenCompose(all -> all.limit(paging.limit(), Group::id)
                         .lookUp(
                                 client.runtime(),
@@ -65,11 +65,11 @@ final class GroupList {
                                         .thenCompose(lag -> lag.isPresent()
                                                 ? row(client, group, lag)
                                                 : CompletableFuture.completedFuture(Optional.<Row>empty()))))
-                .thenApply(page -> page.toResponse("groups", GroupList::fields));
+                .thenApply(page -> page.toResponse("groups", GroupList::fields, client.unresponsiveBrokers()));
     }
 
-    private static CompletableFuture<ListPage<Group>> groups(Client client, GroupsPageRequest request) {
-        return new Listings(client).groups(request).thenApply(ListPage::of);
+    private static CompletableFuture<ListPage<Group>> groups(Cluster cluster, Client client, GroupsPageRequest request) {
+        return new Listings(client.coordinators(cluster.image())).groups(request).thenApply(ListPage::of);
     }
 
     /** Adds the member count, unless the coordinator is unavailable or the caller may only list the group. */

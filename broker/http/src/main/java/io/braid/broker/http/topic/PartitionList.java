@@ -1,5 +1,6 @@
 package io.braid.broker.http.topic;
 
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Client;
@@ -101,24 +102,24 @@ final class PartitionList {
     }
 
     private CompletableFuture<Response> respond() {
-        Collection<Integer> shown = List.copyOf(sizes.keySet());
+        Collection<Integer> shown = sizes.keySet().stream().filter(partition -> !client.isUnresponsive(image.shardOf(topic, partition).leader())).toList();
         RecordSource source = new RecordSource(client, topic);
         return offsets(source, shown, RecordSource.EARLIEST)
                 .thenCombine(offsets(source, shown, RecordSource.LATEST), this::respond);
     }
 
     /** Looks up offsets, and returns none if a leader does not respond. */
-    private static CompletableFuture<Map<Integer, Long>> offsets(
+    private CompletableFuture<Map<Integer, Long>> offsets(
             RecordSource source, Collection<Integer> partitions, long timestamp) {
         return partitions.isEmpty()
                 ? CompletableFuture.completedFuture(Map.of())
-                : source.offsets(partitions, timestamp).exceptionally(failure -> Map.of());
+                : client.runtime().orTimeout(source.offsets(partitions, timestamp), HttpLimits.MAX_BROKER_WAIT_MS).exceptionally(failure -> Map.of());
     }
 
     private Response respond(Map<Integer, Long> starts, Map<Integer, Long> ends) {
         String cursor = next < topic.partitionCount() ? Integer.toString(next - 1) : "";
         return new ListPage<>(List.copyOf(sizes.keySet()), cursor)
-                .toResponse("partitions", partition -> fields(partition, starts.get(partition), ends.get(partition)));
+                .toResponse("partitions", partition -> fields(partition, starts.get(partition), ends.get(partition)), client.unresponsiveBrokers());
     }
 
     /** Returns the fields of a partition, whose offsets are null if they are unknown. */

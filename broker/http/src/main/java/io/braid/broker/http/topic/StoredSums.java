@@ -27,7 +27,7 @@ final class StoredSums {
     static CompletableFuture<Map<String, TopicSum>> byLevel(
             Client client, ClusterImage image, TopicSums query, PartitionCursor from, PartitionCursor end) {
         return Futures.all(Cluster.runningBrokers(image).stream()
-                        .map(id -> query.page(client.broker(id), from, end))
+                        .map(id -> query.page(client.optionalBroker(id), from, end))
                         .toList())
                 .handle((pages, failure) -> failure == null
                                 && pages.stream().allMatch(page -> page.next().isStart())

@@ -89,7 +89,7 @@ public final class TopicRoutes {
                         (settings, sum) ->
                                 fields(image, topic, settings, sum).with("totalsAgeMs", cached.map(AgedSum::ageMs)))
                 .thenCombine(
-                        keyIndex(call, image, topic), (fields, index) -> Response.json(fields.with("keyIndex", index)));
+                        keyIndex(call, image, topic), (fields, index) -> Response.json(fields.with("keyIndex", index).withAll(call.client().unresponsiveBrokers())));
     }
 
     private CompletableFuture<Optional<Fields>> keyIndex(Call call, ClusterImage image, TopicImage topic) {
@@ -97,12 +97,7 @@ public final class TopicRoutes {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         List<Integer> running = Cluster.runningBrokers(image);
-        return call.client()
-                .runtime()
-                .completeOnTimeout(
-                        KeyIndexState.query(running, call.client()::broker, topic.name()),
-                        KeyIndexState.UNKNOWN,
-                        TimeUnit.SECONDS.toMillis(HttpLimits.MAX_LOOKUP_SECONDS))
+        return KeyIndexState.query(running, call.client()::optionalBroker, topic.name())
                 .thenApply(state -> Optional.of(state.fields()));
     }
 

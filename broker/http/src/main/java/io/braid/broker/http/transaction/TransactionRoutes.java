@@ -39,7 +39,7 @@ public record TransactionRoutes(Cluster cluster) {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/v1/transactions", TransactionRoutes::list, "open", "contains", "after", "limit"),
+                Route.get("/v1/transactions", this::list, "open", "contains", "after", "limit"),
                 Route.get(
                         "/v1/transactions/{id}",
                         call -> find(call, AclOperation.DESCRIBE).thenApply(described -> toResponse(call, described))),
@@ -47,10 +47,10 @@ public record TransactionRoutes(Cluster cluster) {
     }
 
     /** A substring search covers one page of the coordinators, and reports how many ids that is. */
-    private static CompletableFuture<Response> list(Call call) {
+    private CompletableFuture<Response> list(Call call) {
         Paging paging = Paging.of(call.query());
         List<String> states = call.query().flag("open") ? OPEN : List.of();
-        return new Listings(call.client())
+        return new Listings(call.client().coordinators(cluster.image()))
                 .transactions(states, -1, paging.after())
                 .thenCompose(response -> {
                     ListPage<String> ids = new ListPage<>(
@@ -67,7 +67,7 @@ public record TransactionRoutes(Cluster cluster) {
                                     id -> describe(call.client(), id)
                                             .thenApply(found -> found.map(described -> summary(call, described))))
                             .thenApply(page -> page.toResponse(
-                                    "transactions", summary -> summary, ids.scanned(paging, id -> id, page.next())));
+                                    "transactions", summary -> summary, ids.scanned(paging, id -> id, page.next()).withAll(call.client().unresponsiveBrokers())));
                 });
     }
 
