@@ -44,22 +44,27 @@ final class InitialCatchUp {
         return reason;
     }
 
-    /** Describes the replicas that must still catch up. Once the result is empty, it stays empty. */
+    /**
+     * Describes the replicas that must still catch up, or the lack of any leader. A broker with some available shards is ready, because
+     * clients need it. The result stays empty once all shards have had this broker in sync.
+     */
     Optional<String> pending() {
-        List<ShardImage> lagging =
-                done ? List.of() : shards.get().stream().filter(this::lags).toList();
+        List<ShardImage> held = done
+                ? List.of()
+                : shards.get().stream().filter(shard -> shard.settledReplicas().contains(brokerId)).toList();
+        List<ShardImage> led = held.stream().filter(shard -> shard.leader() != ShardImage.NO_LEADER).toList();
+        if (led.isEmpty() && !held.isEmpty()) {
+            return Optional.of("none of the " + held.size() + " shards of broker " + brokerId + " has a leader; start the other replicas, such as brokers "
+                    + held.get(0).replicas() + " of shard " + held.get(0).id() + ", or run braid health");
+        }
+        List<ShardImage> lagging = led.stream().filter(shard -> !shard.isr().contains(brokerId)).toList();
         if (lagging.isEmpty()) {
-            done = true;
+            if (led.size() == held.size()) {
+                done = true;
+            }
             return Optional.empty();
         }
         return Optional.of("broker " + brokerId + " is not yet in sync for " + lagging.size()
                 + " of its shards, such as shard " + lagging.get(0).id());
-    }
-
-    /** Ignores leaderless shards, which wait for another broker, and the extra replicas of moves. */
-    private boolean lags(ShardImage shard) {
-        return shard.leader() != ShardImage.NO_LEADER
-                && shard.settledReplicas().contains(brokerId)
-                && !shard.isr().contains(brokerId);
     }
 }

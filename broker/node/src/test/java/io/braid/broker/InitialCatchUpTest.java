@@ -45,6 +45,17 @@ class InitialCatchUpTest {
     }
 
     @Test
+    void isNotInSyncWhileNoShardHasALeader() {
+        shards = List.of(shard(0, ShardImage.NO_LEADER), shard(4, ShardImage.NO_LEADER));
+        nowMs = InitialCatchUp.MAX_ELECTION_WAIT_MS;
+        assertThat(catchUp.pending().orElseThrow()).startsWith("none of the 2 shards of broker 1 has a leader");
+        shards = List.of(shard(0, 1, 1), shard(4, ShardImage.NO_LEADER));
+        assertThat(catchUp.pending()).isEmpty();
+        shards = List.of(shard(0, 1, 1), shard(4, 3, 3));
+        assertThat(catchUp.pending().orElseThrow()).endsWith("such as shard 4");
+    }
+
+    @Test
     void doesNotWaitForOtherBrokers() {
         shards = List.of(shard(0, 2, 1, 2), shard(1, ShardImage.NO_LEADER, 3), shard(2, ShardImage.NO_LEADER));
         assertThat(catchUp.pending()).isEmpty();
