@@ -61,6 +61,9 @@ public final class MetadataVersion {
     /** From this level on, a broker acknowledges small writes from its journal, which older releases would not replay. */
     public static final short JOURNAL = 17;
 
+    /** From this level on, heartbeats carry link reports, with which a leader that has lost its followers finds a successor. */
+    public static final short LINK_REPORTS = 17;
+
     /** The latest level that this release supports. */
     public static final short LATEST = FORCED_ELECTIONS;
 

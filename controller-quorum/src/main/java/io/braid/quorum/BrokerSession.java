@@ -179,6 +179,11 @@ public final class BrokerSession implements AutoCloseable {
         heartbeats.onDiskState(state);
     }
 
+    /** Includes link reports in all later heartbeats. */
+    public void exchangeLinks(LinkReporter reporter) {
+        heartbeats.exchangeLinks(reporter);
+    }
+
     /** Starts a controlled shutdown. Completes when this broker is fenced and no longer leads any shard. */
     public CompletableFuture<Void> leave() {
         return requestState(DesiredState.LEAVE, true);

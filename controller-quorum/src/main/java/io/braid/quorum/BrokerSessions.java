@@ -50,6 +50,7 @@ final class BrokerSessions {
     private final Set<Long> watchedConnections = new HashSet<>();
     private final Set<Integer> fencing = new HashSet<>();
     private final Map<Integer, LastHeartbeat> contacted = new TreeMap<>();
+    private final RelayedLinks links;
     private boolean leading;
     private long appliedByAll;
     private long nextSurveyNs;
@@ -60,6 +61,7 @@ final class BrokerSessions {
         this.nextSurveyNs = runtime.nowNs();
         this.hints = hints;
         this.thread = thread;
+        this.links = new RelayedLinks(config.sessionTimeout().toNanos());
         this.liveness = new Liveness(config, runtime.nowNs());
         this.silence =
                 new SilentBrokers(config, TimeUnit.MILLISECONDS.toNanos(ControllerService.TICK_MS), runtime.nowNs());
@@ -150,6 +152,7 @@ final class BrokerSessions {
     private void contacted(BrokerHeartbeatRequest request, ConnectionState connection) {
         long now = runtime.nowNs();
         watch(request.brokerId(), connection);
+        links.onHeartbeat(request, now);
         contacted.put(request.brokerId(), new LastHeartbeat(request.version(), now));
         if (request.desiredState() == DesiredState.SERVE) {
             silence.onHeartbeat(request.brokerId(), request.brokerEpoch(), now);
@@ -166,7 +169,13 @@ final class BrokerSessions {
     private BrokerHeartbeatResponse response(Errors error, ClusterImage image, Optional<BrokerImage> broker) {
         boolean fenced = broker.map(BrokerImage::fenced).orElse(true);
         return new BrokerHeartbeatResponse(error, "", hints.leader(), fenced, image.version())
-                .withAppliedByAll(appliedByAll(image));
+                .withAppliedByAll(appliedByAll(image))
+                .withLinks(links.reports());
+    }
+
+    /** Returns whether a broker doubts one of its links to other brokers. */
+    boolean reportsLinks(int brokerId) {
+        return links.hasReport(brokerId);
     }
 
     /** Visits the brokers at most once per tick, however many send heartbeats. */

@@ -89,7 +89,7 @@ public final class ControllerService implements AutoCloseable {
         this.polls = new MetadataPolls(runtime, hints, background);
         this.brokers = new BrokerSessions(node, config.liveness(), hints, onThread);
         this.quorum = new QuorumRequests(node, hints, onThread);
-        this.duties = new LeaderDuties(node, config, onThread);
+        this.duties = new LeaderDuties(node, config, brokers::reportsLinks, onThread);
         this.disks = new SlowDisks(node);
         this.newTopics = config.newTopics();
         this.budget = new MetadataBudget(config.maxMetadataBytes());

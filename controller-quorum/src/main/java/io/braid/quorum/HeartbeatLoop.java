@@ -7,6 +7,7 @@ import io.braid.quorum.message.BrokerHeartbeatRequest.DiskState;
 import io.braid.quorum.message.BrokerHeartbeatResponse;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -51,6 +52,7 @@ final class HeartbeatLoop implements AutoCloseable {
     private final Map<ControllerChannel, Long> certificateExpiryMs = new ConcurrentHashMap<>();
     private final AtomicLong appliedByAll = new AtomicLong();
     private volatile DiskState disk = DiskState.HEALTHY;
+    private volatile Optional<LinkReporter> links = Optional.empty();
     private volatile long brokerEpoch = -1;
     private volatile DesiredState desiredState = DesiredState.STAY_FENCED;
 
@@ -84,6 +86,10 @@ final class HeartbeatLoop implements AutoCloseable {
     void desiredState(DesiredState wanted) {
         desiredState = wanted;
         sendNow();
+    }
+
+    void exchangeLinks(LinkReporter reporter) {
+        links = Optional.of(reporter);
     }
 
     void onDiskState(DiskState state) {
@@ -151,7 +157,8 @@ final class HeartbeatLoop implements AutoCloseable {
         try {
             BrokerHeartbeatRequest heartbeat = new BrokerHeartbeatRequest(
                             brokerId, brokerEpoch, imageVersion.getAsLong(), desiredState)
-                    .withDisk(disk);
+                    .withDisk(disk)
+                    .withLinks(links.flatMap(LinkReporter::report).map(List::of).orElse(List.of()));
             List<ControllerChannel> all = controllers.get();
             awaitedSinceNs.keySet().retainAll(all);
             certificateExpiryMs.keySet().retainAll(all);
@@ -168,6 +175,7 @@ final class HeartbeatLoop implements AutoCloseable {
                             reports.put(controller, new Report(sentNs, reply.version()));
                             appliedByAll.accumulateAndGet(reply.appliedByAll(), Math::max);
                             certificateExpiryMs.put(controller, reply.certificateExpiryMs());
+                            links.ifPresent(reporter -> reporter.onReports(reply.links()));
                         }
                         listener.onResponse(controller, heartbeat, reply);
                     }

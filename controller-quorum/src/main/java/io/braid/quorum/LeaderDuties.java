@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,7 @@ final class LeaderDuties {
     private final QuorumNode node;
     private final ControllerConfig config;
     private final Executor thread;
+    private final IntPredicate reportsLinks;
     private UnusedShards unusedShards;
     private boolean busy;
     private boolean votersChange;
@@ -49,7 +51,8 @@ final class LeaderDuties {
     private Set<Integer> dueLastTime = Set.of();
     private Set<Integer> leftLastTime = Set.of();
 
-    LeaderDuties(QuorumNode node, ControllerConfig config, Executor thread) {
+    LeaderDuties(QuorumNode node, ControllerConfig config, IntPredicate reportsLinks, Executor thread) {
+        this.reportsLinks = reportsLinks;
         this.node = node;
         this.config = config;
         this.thread = thread;
@@ -126,11 +129,12 @@ final class LeaderDuties {
 
     /**
      * Elects preferred leaders only for shards that have stayed unbalanced for several intervals. Normally leaders hand
-     * shards back themselves, which avoids log truncation.
+     * shards back themselves, which avoids log truncation. A leader with a link report may not reach its successor, so it keeps its shards.
      */
     private void balance(ClusterImage image) {
-        List<Integer> due =
-                LeaderBalance.due(image).map(Command.ElectLeaders::shardIds).orElse(List.of());
+        List<Integer> due = LeaderBalance.due(image).map(Command.ElectLeaders::shardIds).orElse(List.of()).stream()
+                .filter(id -> !reportsLinks.test(image.shard(id).orElseThrow().leader()))
+                .toList();
         List<Integer> left = due.stream().filter(dueLastTime::contains).toList();
         List<Integer> leftForLong = left.stream().filter(leftLastTime::contains).toList();
         dueLastTime = Set.copyOf(due);

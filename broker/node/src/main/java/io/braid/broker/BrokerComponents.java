@@ -320,10 +320,16 @@ record BrokerComponents(
     private static void addMaintenance(BrokerContext node, Lifecycle list) {
         list.add(new ExpiredTokens(node.id(), node.metadata(), node.values()));
         list.add(new LoadReporter(node));
+        LinkProbes links = list.add(new LinkProbes(node));
         long balanceIntervalMs = node.config().quorum().balanceIntervalMs();
         if (balanceIntervalMs > 0) {
             list.add(new PreferredLeaderHandover(
-                    node.id(), balanceIntervalMs, node.metadata(), node.shards(), node.runtime()::nowNs));
+                    node.id(),
+                    balanceIntervalMs,
+                    node.metadata(),
+                    node.shards(),
+                    links::isUnreachable,
+                    node.runtime()::nowNs));
         }
         if (node.config().topics().deleteEnabled()) {
             list.add(new StreamExpiry(node.id(), node.metadata(), node.shards()));

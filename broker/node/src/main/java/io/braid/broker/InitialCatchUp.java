@@ -51,13 +51,19 @@ final class InitialCatchUp {
     Optional<String> pending() {
         List<ShardImage> held = done
                 ? List.of()
-                : shards.get().stream().filter(shard -> shard.settledReplicas().contains(brokerId)).toList();
-        List<ShardImage> led = held.stream().filter(shard -> shard.leader() != ShardImage.NO_LEADER).toList();
+                : shards.get().stream()
+                        .filter(shard -> shard.settledReplicas().contains(brokerId))
+                        .toList();
+        List<ShardImage> led = held.stream()
+                .filter(shard -> shard.leader() != ShardImage.NO_LEADER)
+                .toList();
         if (led.isEmpty() && !held.isEmpty()) {
-            return Optional.of("none of the " + held.size() + " shards of broker " + brokerId + " has a leader; start the other replicas, such as brokers "
+            return Optional.of("none of the " + held.size() + " shards of broker " + brokerId
+                    + " has a leader; start the other replicas, such as brokers "
                     + held.get(0).replicas() + " of shard " + held.get(0).id() + ", or run braid health");
         }
-        List<ShardImage> lagging = led.stream().filter(shard -> !shard.isr().contains(brokerId)).toList();
+        List<ShardImage> lagging =
+                led.stream().filter(shard -> !shard.isr().contains(brokerId)).toList();
         if (lagging.isEmpty()) {
             if (led.size() == held.size()) {
                 done = true;

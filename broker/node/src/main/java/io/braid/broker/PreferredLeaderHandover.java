@@ -7,18 +7,21 @@ import io.braid.broker.operator.ShardStatus;
 import io.braid.broker.shard.Shards;
 import io.braid.controller.Command;
 import io.braid.controller.LeaderBalance;
+import io.braid.image.ClusterImage;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands leadership of shards back to their preferred leader once it is in sync again.
+ * Hands leadership of shards back to their preferred leader once it is in sync and reachable again.
  *
  * <p>Appends to a shard pause until everything in its log is committed, so that no replica has to truncate its log. The
  * preferred leader has just started, and its JVM has not warmed up. It therefore receives the shard with the fewest
@@ -38,13 +41,21 @@ final class PreferredLeaderHandover implements Runnable, Component {
     private final long delayNs;
     private final MetadataSource metadata;
     private final Shards shards;
+    private final IntPredicate unreachable;
     private final LongSupplier nanoTime;
     private volatile boolean busy;
     private int batchSize;
     private long startNs;
 
     /** @param delayMs how long a handover must have been due before it starts */
-    PreferredLeaderHandover(int self, long delayMs, MetadataSource metadata, Shards shards, LongSupplier nanoTime) {
+    PreferredLeaderHandover(
+            int self,
+            long delayMs,
+            MetadataSource metadata,
+            Shards shards,
+            IntPredicate unreachable,
+            LongSupplier nanoTime) {
+        this.unreachable = unreachable;
         this.self = self;
         this.delayNs = TimeUnit.MILLISECONDS.toNanos(delayMs);
         this.metadata = metadata;
@@ -59,7 +70,11 @@ final class PreferredLeaderHandover implements Runnable, Component {
 
     @Override
     public void run() {
-        Set<Integer> due = LeaderBalance.dueFrom(metadata.image(), self);
+        ClusterImage image = metadata.image();
+        Set<Integer> due = LeaderBalance.dueFrom(image, self).stream()
+                .filter(id -> !unreachable.test(
+                        image.shard(id).orElseThrow().replicas().get(0)))
+                .collect(Collectors.toSet());
         if (due.isEmpty()) {
             batchSize = 0;
         } else if (batchSize == 0) {

@@ -1,14 +1,13 @@
 package io.braid.broker.gateway;
 
-import io.braid.protocol.page.PageResponse;
-import org.apache.kafka.common.protocol.ApiMessage;
-import java.util.Collection;
 import io.braid.protocol.page.GroupsPageResponse;
 import io.braid.protocol.page.GroupsPageResponse.Group;
 import io.braid.protocol.page.ListPageResponse;
+import io.braid.protocol.page.PageResponse;
 import io.braid.protocol.page.PartitionCursor;
 import io.braid.protocol.page.TopicSum;
 import io.braid.protocol.page.TopicSumsResponse;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData.TransactionState;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Merges one page from each broker into a cluster-wide page. Stateless. */

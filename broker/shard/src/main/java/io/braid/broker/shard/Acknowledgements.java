@@ -52,6 +52,9 @@ final class Acknowledgements {
 
     private void completeOrPark(AppendTask task) {
         long lsn = task.ackLsn();
+        if (!task.waitForCommit()) {
+            replica.onAcknowledged(lsn);
+        }
         if (task.waitForCommit() && lsn > replica.commitLsn()) {
             park(task, lsn, forCommit);
         } else if (!task.waitForCommit() && lsn > replica.ownLsn() && task.flushes()) {

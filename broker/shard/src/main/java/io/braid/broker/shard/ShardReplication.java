@@ -2,6 +2,7 @@ package io.braid.broker.shard;
 
 import io.braid.broker.shard.ShardCall.Delivery;
 import io.braid.broker.shard.replica.FetchResult;
+import io.braid.broker.shard.replica.FollowerContact;
 import io.braid.broker.shard.replica.FollowerPosition;
 import io.braid.broker.shard.replica.ReplicaFetch;
 import io.braid.broker.shard.replica.ShardAssignment;
@@ -96,9 +97,14 @@ public final class ShardReplication implements LeaderShards, FollowerShards, Sna
         return shards.submit(fetch, (host, nowMs) -> host.followers().acknowledge(fetch, nowMs), () -> {});
     }
 
+    /** Returns the state of the links from this broker's followers. Any thread. */
+    public FollowerContact contact() {
+        return shards.context().config().contact();
+    }
+
     @Override
     public void onContact(int brokerId, int maxWaitMs) {
-        shards.context().config().contact().onRequest(brokerId, maxWaitMs, runtime.steadyMs());
+        contact().onRequest(brokerId, maxWaitMs, runtime.steadyMs());
     }
 
     /** Cancels the waiting fetch with this interest. A response already in progress is still delivered. Any thread. */

@@ -158,6 +158,12 @@ public final class Cluster {
         return world.network.cut((from, to) -> (from == machine.host && has(to)) || (to == machine.host && has(from)));
     }
 
+    /** Blocks the connections of other brokers to a node, and optionally its own to them. Returns the action that repairs the network. */
+    public Runnable cutReplication(Machine machine, boolean bothDirections) {
+        return world.network.cutPort(
+                9095, (client, server) -> server == machine.host || (bothDirections && client == machine.host));
+    }
+
     public boolean has(Host host) {
         return machines.stream().anyMatch(machine -> machine.host == host);
     }

@@ -56,6 +56,11 @@ public final class MachineFaults extends Actor implements Workload {
                     Host other = random.pick(cluster.machines).host;
                     return cut((from, to) -> from == machine.host && to == other);
                 }),
+                outages.overlapping("cut a leader from its followers", 5, (machine, random) -> {
+                    Runnable repair = cluster.cutReplication(machine, !random.oneIn(3));
+                    Thread.sleep(SESSION_TIMEOUT_MS);
+                    return repair::run;
+                }),
                 outages.overlapping("partition", 15, this::partition),
                 outages.overlapping("delay packets", 8, (machine, random) -> {
                     machine.host.delay(random.between(1_000, 300_000));

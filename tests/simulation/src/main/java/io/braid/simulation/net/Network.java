@@ -26,6 +26,7 @@ public final class Network implements NameServer {
     private final Map<InetAddress, Host> hosts = new LinkedHashMap<>();
     private final List<BiPredicate<Host, Host>> cuts = new ArrayList<>();
 
+    private final Map<BiPredicate<Host, Host>, Integer> portCuts = new LinkedHashMap<>();
     private int silentNameServers;
 
     public Network(Timeline timeline, SeededRandom random) {
@@ -48,9 +49,23 @@ public final class Network implements NameServer {
         return () -> cuts.remove(dropped);
     }
 
+    /** Like {@link #cut} for the connections to one port. The predicate receives the client and the server. */
+    public Runnable cutPort(int port, BiPredicate<Host, Host> dropped) {
+        portCuts.put(dropped, port);
+        return () -> portCuts.remove(dropped);
+    }
+
+    /** Returns whether a cut of a port affects a connection. */
+    boolean blocks(Host client, Host server, int port) {
+        return client != server
+                && portCuts.entrySet().stream()
+                        .anyMatch(cut -> cut.getValue() == port && cut.getKey().test(client, server));
+    }
+
     /** Ends all cuts and the silence of the name server. */
     public void repair() {
         cuts.clear();
+        portCuts.clear();
         silentNameServers = 0;
     }
 
@@ -93,13 +108,13 @@ public final class Network implements NameServer {
     }
 
     /** Delivers a packet. As in TCP, the sender repeats it until it arrives or is {@code abandoned}. */
-    void send(Host from, Host to, BooleanSupplier abandoned, Runnable arrival) {
+    void send(Host from, Host to, BooleanSupplier blocked, BooleanSupplier abandoned, Runnable arrival) {
         timeline.afterUnless(
                 random.between(50, (random.oneIn(20) ? 2_500 : 300) + from.delayUs + to.delayUs), abandoned, () -> {
-                    if (reaches(from, to)) {
+                    if (reaches(from, to) && !blocked.getAsBoolean()) {
                         arrival.run();
                     } else {
-                        timeline.after(RETRANSMIT_US, () -> send(from, to, abandoned, arrival));
+                        timeline.after(RETRANSMIT_US, () -> send(from, to, blocked, abandoned, arrival));
                     }
                 });
     }

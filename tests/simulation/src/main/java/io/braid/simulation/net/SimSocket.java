@@ -16,6 +16,7 @@ import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** One end of a non-blocking TCP connection. Bytes arrive in order, in arbitrary pieces, and within a window. */
 final class SimSocket extends SocketChannel implements SimSelector.Source {
@@ -38,6 +39,7 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
     boolean outputShutdown;
     InetSocketAddress local;
     InetSocketAddress remote;
+    private BooleanSupplier blocked = () -> false;
 
     SimSocket(SelectorProvider provider, Host host) {
         super(provider);
@@ -61,17 +63,20 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
         }
         bind(local);
         Host target = network.resolve(host, remote.getAddress());
-        network.send(host, target, () -> released || broken, () -> {
+        int port = remote.getPort();
+        blocked = () -> network.blocks(host, target, port);
+        network.send(host, target, blocked, () -> released || broken, () -> {
             SimListener listener = target.listeners.get(remote.getPort());
             if (listener != null) {
                 peer = new SimSocket(provider(), target);
                 peer.peer = this;
+                peer.blocked = blocked;
                 peer.local = remote;
                 peer.remote = local;
                 peer.connected = true;
                 listener.onConnection(peer);
             }
-            network.send(target, host, () -> released, () -> {
+            network.send(target, host, blocked, () -> released, () -> {
                 answered = true;
                 changed.run();
             });
@@ -164,12 +169,12 @@ final class SimSocket extends SocketChannel implements SimSelector.Source {
     private void send(ByteBuffer piece) {
         sent.add(piece);
         // Whichever packet arrives first carries the oldest piece.
-        network.send(host, peer.host, () -> broken, () -> peer.onArrival(sent.remove()));
+        network.send(host, peer.host, blocked, () -> broken, () -> peer.onArrival(sent.remove()));
     }
 
     private void onArrival(ByteBuffer piece) {
         if (released || broken) {
-            network.send(host, peer.host, () -> peer.released || peer.broken, peer::reset);
+            network.send(host, peer.host, blocked, () -> peer.released || peer.broken, peer::reset);
         } else {
             received.add(piece);
             changed.run();

@@ -98,6 +98,20 @@ public final class Scenarios {
                     cluster -> Probes.skip(
                             "io.braid.broker.shard.Shards.confirmLeader", CompletableFuture.completedFuture(true))),
             new Scenario(
+                    "leader-without-followers",
+                    1,
+                    "none",
+                    "replica.lag.time.max.ms=10000",
+                    script -> cutFollowers(script, true),
+                    cluster -> Probes.skip("io.braid.broker.shard.replica.LeaderState.mustHandOver", false)),
+            new Scenario(
+                    "preferred-leader-behind-a-firewall",
+                    1,
+                    "none",
+                    "replica.lag.time.max.ms=10000 leader.imbalance.check.interval.seconds=1",
+                    script -> cutFollowers(script, false),
+                    cluster -> Probes.skip("io.braid.quorum.RelayedLinks.hasReport", false)),
+            new Scenario(
                     "transactional-write-before-the-state-topic",
                     1,
                     "none",
@@ -226,5 +240,24 @@ public final class Scenarios {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "unknown scenario '" + name + "'; use --scenario list to see the names"));
+    }
+
+    /** The leader must be replaced once, although it may rejoin the ISR through its own connections. */
+    private static void cutFollowers(Script script, boolean bothDirections) throws Exception {
+        script.write();
+        script.awaitHealth();
+        int epoch = script.shard().leaderEpoch();
+        Runnable repair = script.cluster().cutReplication(script.leader(), bothDirections);
+        for (long pauseMs : new long[] {4_500, 7_000}) {
+            script.pause(pauseMs);
+            script.cluster()
+                    .world
+                    .check(
+                            script.shard().leaderEpoch() == epoch + 1,
+                            "a leader without followers is replaced once",
+                            () -> script.shard() + " was in epoch " + epoch + " before the cut");
+        }
+        script.write();
+        repair.run();
     }
 }

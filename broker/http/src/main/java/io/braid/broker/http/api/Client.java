@@ -1,24 +1,20 @@
 package io.braid.broker.http.api;
 
-import io.braid.broker.gateway.PageMerger;
-import io.braid.broker.operator.OperatorResponse;
-import org.apache.kafka.common.errors.RetriableException;
-import io.braid.protocol.json.Fields;
-import io.braid.broker.http.HttpLimits;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.List;
-import java.util.Set;
 import io.braid.broker.access.Caller;
 import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
+import io.braid.broker.gateway.PageMerger;
 import io.braid.broker.handler.Futures;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Request;
 import io.braid.broker.operations.RequestSender;
+import io.braid.broker.operator.OperatorResponse;
 import io.braid.broker.quota.HolderQuotas;
 import io.braid.broker.reader.Fetched;
 import io.braid.broker.token.TokenScope;
 import io.braid.image.ClusterImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.json.Fields;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.protocol.network.ConnectionState;
@@ -28,11 +24,14 @@ import io.braid.protocol.runtime.NodeRuntime;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,6 +41,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
@@ -202,8 +202,11 @@ public final class Client implements RequestSender, AutoCloseable {
                 ? CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception())
                 : runtime()
                         .orTimeout(broker(id).exchange(request, version), HttpLimits.MAX_BROKER_WAIT_MS)
-                        .whenCompleteAsync((response, failure) -> {
-                                    if (failure != null || (response instanceof OperatorResponse reply && isUnreachable(reply.error()))) {
+                        .whenCompleteAsync(
+                                (response, failure) -> {
+                                    if (failure != null
+                                            || (response instanceof OperatorResponse reply
+                                                    && isUnreachable(reply.error()))) {
                                         unresponsive.add(id);
                                     }
                                 },
@@ -236,7 +239,8 @@ public final class Client implements RequestSender, AutoCloseable {
 
     /** Returns a sender for pages of groups or transactions. A page is partial if a broker is late. */
     public RequestSender coordinators(ClusterImage image) {
-        return (request, version) -> onAllBrokers(image, broker -> broker.exchange((ApiMessage) request.duplicate(), version))
+        return (request, version) -> onAllBrokers(
+                        image, broker -> broker.exchange((ApiMessage) request.duplicate(), version))
                 .thenApply(pages -> {
                     if (pages.isEmpty()) {
                         throw HttpError.of(Errors.COORDINATOR_NOT_AVAILABLE);

@@ -1,7 +1,7 @@
 package io.braid.broker.http.cluster;
 
-import io.braid.broker.http.HttpLimits;
 import io.braid.broker.handler.Futures;
+import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.operations.QuorumState;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -34,7 +34,10 @@ final class ShardList {
         return call.client()
                 .onAllBrokers(image, broker -> broker.call(new ShardStatsRequest(), ShardStatsResponse.class))
                 .thenApply(ReplicaStatuses::new)
-                .thenApply(statuses -> page.toResponse("shards", shard -> fields(shard, statuses), call.client().unresponsiveBrokers()));
+                .thenApply(statuses -> page.toResponse(
+                        "shards",
+                        shard -> fields(shard, statuses),
+                        call.client().unresponsiveBrokers()));
     }
 
     private static Fields fields(ShardImage shard, ReplicaStatuses statuses) {

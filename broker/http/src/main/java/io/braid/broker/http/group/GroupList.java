@@ -46,7 +46,9 @@ final class GroupList {
                                                 : CompletableFuture.completedFuture(Optional.<GroupLag>empty()))
                                         .thenCompose(lag -> row(client, group, lag)))
                         .thenApply(page -> page.toResponse(
-                                "groups", GroupList::fields, all.scanned(paging, Group::id, page.next()).withAll(client.unresponsiveBrokers()))));
+                                "groups",
+                                GroupList::fields,
+                                all.scanned(paging, Group::id, page.next()).withAll(client.unresponsiveBrokers()))));
     }
 
     /** Lists the groups that have committed offsets or assigned partitions in a topic, with their lag in it. */
@@ -68,8 +70,11 @@ final class GroupList {
                 .thenApply(page -> page.toResponse("groups", GroupList::fields, client.unresponsiveBrokers()));
     }
 
-    private static CompletableFuture<ListPage<Group>> groups(Cluster cluster, Client client, GroupsPageRequest request) {
-        return new Listings(client.coordinators(cluster.image())).groups(request).thenApply(ListPage::of);
+    private static CompletableFuture<ListPage<Group>> groups(
+            Cluster cluster, Client client, GroupsPageRequest request) {
+        return new Listings(client.coordinators(cluster.image()))
+                .groups(request)
+                .thenApply(ListPage::of);
     }
 
     /** Adds the member count, unless the coordinator is unavailable or the caller may only list the group. */

@@ -39,7 +39,15 @@ public record GroupRoutes(Cluster cluster) {
 
     public List<Route> routes() {
         return List.of(
-                Route.get("/v1/groups", call -> GroupList.page(cluster, call), "prefix", "contains", "lag", "recent", "after", "limit"),
+                Route.get(
+                        "/v1/groups",
+                        call -> GroupList.page(cluster, call),
+                        "prefix",
+                        "contains",
+                        "lag",
+                        "recent",
+                        "after",
+                        "limit"),
                 Route.get(
                         "/v1/topics/{topic}/groups",
                         call -> GroupList.ofTopic(cluster, call),

@@ -102,7 +102,10 @@ final class PartitionList {
     }
 
     private CompletableFuture<Response> respond() {
-        Collection<Integer> shown = sizes.keySet().stream().filter(partition -> !client.isUnresponsive(image.shardOf(topic, partition).leader())).toList();
+        Collection<Integer> shown = sizes.keySet().stream()
+                .filter(partition ->
+                        !client.isUnresponsive(image.shardOf(topic, partition).leader()))
+                .toList();
         RecordSource source = new RecordSource(client, topic);
         return offsets(source, shown, RecordSource.EARLIEST)
                 .thenCombine(offsets(source, shown, RecordSource.LATEST), this::respond);
@@ -113,13 +116,18 @@ final class PartitionList {
             RecordSource source, Collection<Integer> partitions, long timestamp) {
         return partitions.isEmpty()
                 ? CompletableFuture.completedFuture(Map.of())
-                : client.runtime().orTimeout(source.offsets(partitions, timestamp), HttpLimits.MAX_BROKER_WAIT_MS).exceptionally(failure -> Map.of());
+                : client.runtime()
+                        .orTimeout(source.offsets(partitions, timestamp), HttpLimits.MAX_BROKER_WAIT_MS)
+                        .exceptionally(failure -> Map.of());
     }
 
     private Response respond(Map<Integer, Long> starts, Map<Integer, Long> ends) {
         String cursor = next < topic.partitionCount() ? Integer.toString(next - 1) : "";
         return new ListPage<>(List.copyOf(sizes.keySet()), cursor)
-                .toResponse("partitions", partition -> fields(partition, starts.get(partition), ends.get(partition)), client.unresponsiveBrokers());
+                .toResponse(
+                        "partitions",
+                        partition -> fields(partition, starts.get(partition), ends.get(partition)),
+                        client.unresponsiveBrokers());
     }
 
     /** Returns the fields of a partition, whose offsets are null if they are unknown. */

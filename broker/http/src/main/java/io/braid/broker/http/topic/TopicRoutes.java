@@ -1,6 +1,5 @@
 package io.braid.broker.http.topic;
 
-import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.Cluster;
@@ -17,7 +16,6 @@ import io.braid.protocol.page.TopicSum;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 
@@ -89,7 +87,9 @@ public final class TopicRoutes {
                         (settings, sum) ->
                                 fields(image, topic, settings, sum).with("totalsAgeMs", cached.map(AgedSum::ageMs)))
                 .thenCombine(
-                        keyIndex(call, image, topic), (fields, index) -> Response.json(fields.with("keyIndex", index).withAll(call.client().unresponsiveBrokers())));
+                        keyIndex(call, image, topic),
+                        (fields, index) -> Response.json(fields.with("keyIndex", index)
+                                .withAll(call.client().unresponsiveBrokers())));
     }
 
     private CompletableFuture<Optional<Fields>> keyIndex(Call call, ClusterImage image, TopicImage topic) {

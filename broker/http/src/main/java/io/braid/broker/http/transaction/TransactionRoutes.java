@@ -67,7 +67,10 @@ public record TransactionRoutes(Cluster cluster) {
                                     id -> describe(call.client(), id)
                                             .thenApply(found -> found.map(described -> summary(call, described))))
                             .thenApply(page -> page.toResponse(
-                                    "transactions", summary -> summary, ids.scanned(paging, id -> id, page.next()).withAll(call.client().unresponsiveBrokers())));
+                                    "transactions",
+                                    summary -> summary,
+                                    ids.scanned(paging, id -> id, page.next())
+                                            .withAll(call.client().unresponsiveBrokers())));
                 });
     }
 

@@ -9,6 +9,7 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
     /** Returns false after rejecting the batch. The leader is null if this broker does not lead. */
     boolean admit(PartitionAppend append, LeaderState leader) {
         if (leader == null
+                || leader.isLeaving()
                 || append.isFenced(leader.leaderEpoch())
                 || (append.copy() == null && !replica.isWritable(append.topicId(), append.partition()))) {
             reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);

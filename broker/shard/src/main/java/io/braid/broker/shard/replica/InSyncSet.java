@@ -28,6 +28,9 @@ final class InSyncSet {
     /** Whether the proposal has been decided but the image does not show the result yet. */
     private boolean awaitingImage;
 
+    /** Whether a proposal that omits the leader may still be applied. */
+    private boolean leaving;
+
     InSyncSet(int version, List<Integer> committed) {
         this.version = version;
         this.committed = List.copyOf(committed);
@@ -71,9 +74,14 @@ final class InSyncSet {
         return outcomeUnknown;
     }
 
+    boolean isLeaving() {
+        return leaving;
+    }
+
     void onProposed(Command.AlterShard command) {
         Invariants.check(mayPropose() && command.version() == version, "one ISR change is proposed at a time");
         inFlight = command;
+        leaving |= command.inSync().stream().noneMatch(member -> member.brokerId() == command.brokerId());
         command.inSync().forEach(member -> proposed.add(member.brokerId()));
         union = toArray();
     }
@@ -110,6 +118,7 @@ final class InSyncSet {
         inFlight = null;
         outcomeUnknown = false;
         awaitingImage = false;
+        leaving = false;
         proposed.clear();
         union = toArray();
     }

@@ -29,6 +29,8 @@ final class LeaderState {
 
     /** The highest min.insync.replicas that a write in this epoch has required, or 0. A shard does not know its topics' settings. */
     private int requiredInSync;
+    /** The LSN below which entries may have been acknowledged without a commit. */
+    private long acknowledgedLsn;
 
     /**
      * Starts a leader epoch.
@@ -178,6 +180,44 @@ final class LeaderState {
         return progress != null && config.contact().isSilent(brokerId, progress.sinceMs(), nowMs);
     }
 
+    /** Records that the entries below an LSN may have been acknowledged to a client that does not wait for their commit. */
+    void onAcknowledged(long lsn) {
+        acknowledgedLsn = Math.max(acknowledgedLsn, lsn);
+    }
+
+    /** Returns whether another broker may take over at any moment, and would truncate all further entries. */
+    boolean isLeaving() {
+        return inSync.isLeaving();
+    }
+
+    /**
+     * Returns whether to leave the ISR, because no in-sync follower reaches this leader but each could lead another replica.
+     * The leader stays if it has the only copy of an acknowledged record.
+     */
+    private boolean mustHandOver(long commitLsn, long nowMs) {
+        if (followers.size() < 2 || inSyncCount() < 2 || acknowledgedLsn > commitLsn) {
+            return false;
+        }
+        FollowerContact contact = config.contact();
+        boolean ready = true;
+        for (int member : inSync.committed()) {
+            if (member != config.brokerId()) {
+                if (!isOverdue(member, nowMs)) {
+                    return false;
+                }
+                ready &= contact.isLost(member, followers.get(member).sinceMs(), nowMs)
+                        && followers.keySet().stream().anyMatch(other -> contact.reaches(other, member, nowMs));
+            }
+        }
+        followers.keySet().forEach(id -> contact.onMissing(id, nowMs));
+        return ready;
+    }
+
+    private boolean isOverdue(int brokerId, long nowMs) {
+        FollowerProgress progress = followers.get(brokerId);
+        return progress != null && config.contact().isOverdue(brokerId, progress.sinceMs(), nowMs);
+    }
+
     /** Returns the next ISR change, if one is due, and marks it as proposed. */
     Optional<Command.AlterShard> proposal(long commitLsn, long endLsn, long nowMs) {
         if (followers.isEmpty() || !inSync.mayPropose() || nowMs < proposeNotBeforeMs) {
@@ -187,7 +227,8 @@ final class LeaderState {
         if (self.isEmpty() || !self.get().unfenced()) {
             return Optional.empty();
         }
-        List<Command.InSyncReplica> wanted = wanted(commitLsn, endLsn, nowMs);
+        List<Command.InSyncReplica> wanted =
+                mustHandOver(commitLsn, nowMs) ? otherMembers() : wanted(commitLsn, endLsn, nowMs);
         boolean same = wanted.size() == inSync.committed().size()
                 && wanted.stream().allMatch(member -> inSync.committed().contains(member.brokerId()));
         if (same && !inSync.mustMoveOn()) {
@@ -216,6 +257,14 @@ final class LeaderState {
         }
     }
 
+    private List<Command.InSyncReplica> otherMembers() {
+        return assignment.replicas().stream()
+                .filter(one -> one.brokerId() != config.brokerId()
+                        && inSync.committed().contains(one.brokerId()))
+                .map(one -> new Command.InSyncReplica(one.brokerId(), one.brokerEpoch()))
+                .toList();
+    }
+
     private List<Command.InSyncReplica> wanted(long commitLsn, long endLsn, long nowMs) {
         List<Command.InSyncReplica> wanted = new ArrayList<>();
         for (ShardAssignment.Replica replica : assignment.replicas()) {
@@ -240,13 +289,13 @@ final class LeaderState {
     }
 
     /**
-     * Omits followers whose links are dead, without waiting for their lag. Another follower must remain. Otherwise this leader may be
+     * Omits followers whose links are dead, without waiting for their lag. Another follower must be in contact. Otherwise this leader may be
      * the one that is cut off, and its followers must stay electable.
      */
     private void removeSilent(List<Command.InSyncReplica> wanted, long nowMs) {
         int heard = 0;
         for (Command.InSyncReplica member : wanted) {
-            heard += isSilent(member.brokerId(), nowMs) ? 0 : 1;
+            heard += isOverdue(member.brokerId(), nowMs) ? 0 : 1;
         }
         if (heard < wanted.size() && heard >= Math.max(requiredInSync, 2)) {
             wanted.removeIf(member -> isSilent(member.brokerId(), nowMs));

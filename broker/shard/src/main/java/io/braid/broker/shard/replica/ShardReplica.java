@@ -142,6 +142,7 @@ public final class ShardReplica {
                 leader = new LeaderState(config, assignment, before, nowMs);
             }
         }
+        leader.onAcknowledged(before); // An earlier leader may have acknowledged any inherited entry.
     }
 
     private void follow() {
@@ -614,6 +615,13 @@ public final class ShardReplica {
      */
     public boolean settled() {
         return leader != null && commit.known() && commit.commitLsn() >= leader.epochStartLsn();
+    }
+
+    /** Records that the entries below an LSN are acknowledged before their commit, so that this leader does not abandon them. */
+    public void onAcknowledged(long lsn) {
+        if (leader != null) {
+            leader.onAcknowledged(lsn);
+        }
     }
 
     /** Completes a committed acks=all append, and fails it if the ISR has shrunk below its minimum. */

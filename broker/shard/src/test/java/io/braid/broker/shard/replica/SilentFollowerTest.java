@@ -6,6 +6,7 @@ import io.braid.controller.Command;
 import io.braid.log.config.Durability;
 import io.braid.log.config.FlushMode;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,11 +39,7 @@ class SilentFollowerTest {
             int appended,
             String expected) {
         ReplicaConfig config = new ReplicaConfig(1, FlushMode.GROUP, 10_000);
-        List<ShardAssignment.Replica> replicas = ids(all).stream()
-                .map(id -> new ShardAssignment.Replica(id, 7, true, false))
-                .toList();
-        LeaderState leader = new LeaderState(
-                config, new ShardAssignment(0, 1, 0, 0, replicas, ids(isr), 0, replicas.size(), -1), 1, 0);
+        LeaderState leader = leader(config, all, isr);
         for (int id : ids(all.substring(1))) {
             leader.onFetch(new ReplicaFetch(0, id, 7, 0, 1, 0, 1, 0), 1, 0);
             config.contact().onRequest(id, 1000, ids(silent).contains(id) ? -60_000 : nowMs - 1000);
@@ -52,13 +49,48 @@ class SilentFollowerTest {
         }
         leader.tick(1, nowMs);
 
-        List<Integer> next = leader.proposal(1, 1 + appended, nowMs)
-                .map(change -> change.inSync().stream()
-                        .map(Command.InSyncReplica::brokerId)
-                        .toList())
-                .orElse(ids(isr));
+        List<Integer> next = nextInSync(leader, 1 + appended, nowMs).orElse(ids(isr));
 
         assertThat(next).isEqualTo(ids(expected));
+    }
+
+    /** No follower has ever reached broker 1. Each pair of digits is a broker and another one that it has just reached. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "hands over, 123, 123, 23 32, 1, 2001, 23",
+        "hands over to the last in-sync follower, 123, 13, 23, 1, 2001, 3",
+        "waits for the followers' first requests, 123, 123, 23 32, 1, 2000, 123",
+        "stays if the followers are down or cut off too, 123, 123, 44, 1, 2001, 123",
+        "stays if a successor is unreachable, 123, 123, 23, 1, 2001, 123",
+        "stays with the only copy of an acknowledged record, 123, 123, 23 32, 2, 2001, 123",
+        "stays as one of two replicas, 12, 12, 32, 1, 2001, 12"
+    })
+    void leaderWithoutFollowersLeavesIfTheyReachEachOther(
+            String name, String all, String isr, String links, long acknowledgedLsn, long nowMs, String expected) {
+        ReplicaConfig config = new ReplicaConfig(1, FlushMode.GROUP, 10_000);
+        LeaderState leader = leader(config, all, isr);
+        leader.onAcknowledged(acknowledgedLsn);
+        for (String link : links.split(" ", -1)) {
+            config.contact().onReached(ids(link).get(0), ids(link.substring(1)), nowMs);
+        }
+
+        assertThat(nextInSync(leader, 2, nowMs).orElse(ids(isr))).isEqualTo(ids(expected));
+        assertThat(leader.isLeaving()).isEqualTo(!expected.contains("1"));
+    }
+
+    private static LeaderState leader(ReplicaConfig config, String all, String isr) {
+        List<ShardAssignment.Replica> replicas = ids(all).stream()
+                .map(id -> new ShardAssignment.Replica(id, 7, true, false))
+                .toList();
+        return new LeaderState(
+                config, new ShardAssignment(0, 1, 0, 0, replicas, ids(isr), 0, replicas.size(), -1), 1, 0);
+    }
+
+    private static Optional<List<Integer>> nextInSync(LeaderState leader, long endLsn, long nowMs) {
+        return leader.proposal(1, endLsn, nowMs)
+                .map(change -> change.inSync().stream()
+                        .map(Command.InSyncReplica::brokerId)
+                        .toList());
     }
 
     private static List<Integer> ids(String digits) {
