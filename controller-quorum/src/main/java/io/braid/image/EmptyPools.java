@@ -1,5 +1,6 @@
 package io.braid.image;
 
+import io.braid.protocol.records.CommandId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,8 @@ public final class EmptyPools {
             }
         });
         // A shape does not identify its topics, so it cannot distinguish these from the queue state.
-        for (String name : List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME)) {
+        for (String name :
+                List.of(Topic.GROUP_METADATA_TOPIC_NAME, Topic.TRANSACTION_STATE_TOPIC_NAME, CommandId.CLAIMS_TOPIC)) {
             image.topic(name).ifPresent(topic -> empty.removeAll(topic.poolIds()));
         }
         image.topicShapes(Restore.STAGED).forEach(topic -> empty.removeAll(topic.poolIds()));

@@ -3,9 +3,11 @@ package io.braid.broker;
 import io.braid.broker.config.ConfigKey;
 import io.braid.broker.config.TopicDefaultKeys;
 import io.braid.broker.config.TopicKeys;
+import io.braid.broker.config.TransactionKeys;
 import io.braid.broker.data.DataService;
 import io.braid.broker.gateway.Gateway;
 import io.braid.broker.gateway.InternalRequests;
+import io.braid.broker.handler.InternalTopicCreator;
 import io.braid.broker.handler.ProducerIds;
 import io.braid.broker.shard.StreamExpiry;
 import io.braid.broker.writer.SharedWriter;
@@ -15,6 +17,7 @@ import io.braid.image.ConfigResourceType;
 import io.braid.image.Configs;
 import io.braid.image.TopicImage;
 import io.braid.protocol.network.RequestHandler;
+import io.braid.protocol.records.CommandId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +26,26 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Wires a node's shared writer and its stream store together. */
 record StreamWriting(SharedWriter writer, StreamStore store) {
+    private static final int CLAIM_PARTITIONS = 16;
+
+    /** The producer table keeps each claim for as long as any other id, regardless of the retention. */
+    private static final Map<String, String> CLAIM_CONFIGS =
+            Map.of("cleanup.policy", "delete", "retention.ms", "86400000");
+
     static StreamWriting of(BrokerContext node, Gateway gateway, InternalRequests requests, DataService data) {
+        InternalTopicCreator claims = new InternalTopicCreator(
+                CommandId.CLAIMS_TOPIC,
+                CLAIM_PARTITIONS,
+                node.values().get(TransactionKeys.TOPIC_REPLICATION_FACTOR),
+                CLAIM_CONFIGS,
+                node.internalPools(),
+                node.metadata());
         SharedWriter writer = new SharedWriter(
-                requests, data, node.metadata()::image, new ProducerIds(node.id(), node.metadata())::next);
+                requests,
+                data,
+                node.metadata()::image,
+                new ProducerIds(node.id(), node.metadata())::next,
+                claims::ensure);
         StreamStore store = new StreamStore(
                 writer, node.metadata(), node.authorizer(), node.pools().topicReaders(), new Services(node, gateway));
         return new StreamWriting(writer, store);

@@ -1,6 +1,7 @@
 package io.braid.log.table;
 
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.records.EndOfTransaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -275,8 +276,18 @@ public final class TransactionTable {
 
     /** Returns the last stable offset for the given high watermark. */
     public long lastStableOffset(int partitionRow, long highWatermark) {
+        return firstUndecided(partitionRow, highWatermark, false);
+    }
+
+    /** Like {@link #lastStableOffset}, but considers only the transactions of atomic appends. */
+    public long firstUndecidedCommand(int partitionRow, long highWatermark) {
+        return firstUndecided(partitionRow, highWatermark, true);
+    }
+
+    private long firstUndecided(int partitionRow, long highWatermark, boolean onlyCommands) {
         for (int row = open.first(partitionRow); row >= 0; row = open.next(row)) {
-            if (!open.hasEnded(row) || open.endOffset(row) >= highWatermark) {
+            if ((!open.hasEnded(row) || open.endOffset(row) >= highWatermark)
+                    && (!onlyCommands || CommandId.isCommand(open.producerId(row)))) {
                 return Math.min(highWatermark, open.firstOffset(row));
             }
         }

@@ -1,6 +1,7 @@
 package io.braid.protocol.records;
 
 import java.util.HexFormat;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -22,6 +23,15 @@ public record CommandId(long producerId, int digest) {
     /** The field of a partition's Produce response that marks a duplicate, and has the original batch's maximum timestamp. */
     public static final int ORIGINAL_TAG = 10_017;
 
+    /** The field of a partition's Produce response that has the stored digest after {@link #REUSED}. */
+    public static final int DIGEST_TAG = 10_018;
+
+    /** The internal topic that records, for each id and topic, the partition that decides whether the id is new. */
+    public static final String CLAIMS_TOPIC = "__append_ids";
+
+    /** The digest of no content. The leader stores such a batch without its records, so the id can never have any there. */
+    public static final int VOID = 0;
+
     private static final int ID_BITS = 61;
     private static final long RANGE = 2;
     private static final String PREFIX = "__append.";
@@ -30,6 +40,32 @@ public record CommandId(long producerId, int digest) {
     /** Maps two uniformly distributed numbers to their ranges. */
     public static CommandId of(long idHash, int contentHash) {
         return new CommandId((RANGE << ID_BITS) | (idHash >>> (Long.SIZE - ID_BITS)), contentHash & Integer.MAX_VALUE);
+    }
+
+    public CommandId asVoid() {
+        return new CommandId(producerId, VOID);
+    }
+
+    /** Returns the id that replaces this one once it is void. */
+    public CommandId next() {
+        return of(mix(producerId), digest);
+    }
+
+    /** Returns the id of the batch in {@link #CLAIMS_TOPIC} that proposes a partition for this id and a topic. */
+    public CommandId claim(Uuid topicId, int partition) {
+        long inTopic = mix(mix(producerId ^ topicId.getMostSignificantBits()) ^ topicId.getLeastSignificantBits());
+        return of(inTopic, partition + 1);
+    }
+
+    public static int claimedPartition(int digest) {
+        return digest - 1;
+    }
+
+    /** The finalizer of MurmurHash3. Stored ids depend on it. */
+    private static long mix(long value) {
+        long mixed = (value ^ (value >>> 33)) * 0xff51afd7ed558ccdL;
+        mixed = (mixed ^ (mixed >>> 33)) * 0xc4ceb9fe1a85ec53L;
+        return mixed ^ (mixed >>> 33);
     }
 
     public static boolean isCommand(long producerId) {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param stream the status if the stream's state kept the batch from being stored
  * @param unmet the current versions of the {@link Write#keys} that caused a conflict, by their index
  * @param originalTimestampMs the maximum timestamp of the original batch if the write has repeated a command
+ * @param storedDigest the digest of the batch that has a reused id
  */
 public record WriteResult(
         Errors error,
@@ -30,7 +31,8 @@ public record WriteResult(
         Optional<KeyVersion> version,
         Optional<StreamStatus> stream,
         Map<Integer, KeyVersion> unmet,
-        OptionalLong originalTimestampMs) {
+        OptionalLong originalTimestampMs,
+        int storedDigest) {
     public static WriteResult failed(Errors error, String message) {
         return new WriteResult(
                 error,
@@ -44,7 +46,8 @@ public record WriteResult(
                 Optional.empty(),
                 Optional.empty(),
                 Map.of(),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                -1);
     }
 
     /** Returns the result for the part of the batch that starts at an offset. */
@@ -61,6 +64,7 @@ public record WriteResult(
                 version,
                 stream,
                 unmet,
-                originalTimestampMs);
+                originalTimestampMs,
+                storedDigest);
     }
 }

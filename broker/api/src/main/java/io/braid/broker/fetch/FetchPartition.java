@@ -387,9 +387,9 @@ final class FetchPartition extends ResolvedPartition implements FetchInterest {
         return source.lastStableOffset(this);
     }
 
-    /** Returns whether the response may have to list aborted transactions. */
-    boolean mayHaveAborted() {
-        return committed && !snapshot.aborted().isEmpty();
+    /** Returns whether the client uses {@code read_committed}. */
+    boolean readsCommitted() {
+        return committed;
     }
 
     /**

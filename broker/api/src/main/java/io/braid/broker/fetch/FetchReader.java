@@ -7,6 +7,7 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ReadableRecords;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
+import io.braid.log.table.AbortedRanges;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
@@ -176,8 +177,13 @@ final class FetchReader {
         ReadableRecords view = p.snapshot().view().orElseThrow();
         try {
             FetchedRecords records = view.read(p.fetchOffset(), maxBytes, atLeastOneBatch, p.endOffset(), allocator);
-            if (p.mayHaveAborted() && records.sizeInBytes() > 0) {
-                p.recordsEndAt(endOf(records, view, p));
+            AbortedRanges aborted = p.snapshot().aborted();
+            if (!aborted.isEmpty() && records.sizeInBytes() > 0) {
+                long end = endOf(records, view, p);
+                if (!p.readsCommitted()) {
+                    return AbortedCommands.hideIn(records, aborted, p.fetchOffset(), end);
+                }
+                p.recordsEndAt(end);
             }
             return records;
         } catch (SegmentDeletedException e) {

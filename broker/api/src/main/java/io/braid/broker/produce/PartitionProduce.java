@@ -164,6 +164,10 @@ final class PartitionProduce extends ResolvedPartition {
                 reject(
                         Errors.CORRUPT_MESSAGE,
                         "the batch has the stream attribute, but no valid " + StreamChange.HEADER + " header");
+            } else if (isVoid() && (dependsOnKeys() || BatchHeader.isTransactional(records, records.position()))) {
+                reject(Errors.INVALID_RECORD, "a void id cannot be part of a transaction or depend on a key");
+            } else if (isVoid()) {
+                checked = CheckedBatch.accepted(withoutRecords(), -1, null);
             }
         } else if (BatchHeader.isTransactional(records, records.position())
                 || (change.has(StreamChange.NO_MESSAGES) && dependsOnKeys())) {
@@ -174,12 +178,19 @@ final class PartitionProduce extends ResolvedPartition {
                     "topic " + topic.name() + " cannot be closed, because it was created without "
                             + StreamSettings.CONTENT_TYPE);
         } else if (change.has(StreamChange.NO_MESSAGES)) {
-            checked = CheckedBatch.accepted(change.isQuery() ? query() : change.marker(wallMs.getAsLong()), -1, null);
+            checked = CheckedBatch.accepted(
+                    change.isQuery() ? withoutRecords() : change.marker(wallMs.getAsLong()), -1, null);
         }
     }
 
-    /** Returns the batch of a query. With a command id, it asks for that command instead of the stream's status. */
-    private ByteBuffer query() {
+    private boolean isVoid() {
+        return sizeBytes >= BatchHeader.SIZE
+                && CommandId.isCommand(BatchHeader.producerId(records, records.position()))
+                && BatchHeader.baseSequence(records, records.position()) == CommandId.VOID;
+    }
+
+    /** Returns the batch of a query or of a void id. With a command id, a query asks for that command instead of the stream's status. */
+    private ByteBuffer withoutRecords() {
         ByteBuffer query = PartitionAppend.noBatch();
         long producerId = BatchHeader.producerId(records, records.position());
         if (CommandId.isCommand(producerId)) {
@@ -213,6 +224,13 @@ final class PartitionProduce extends ResolvedPartition {
         return append == null
                 ? -1
                 : append.verdict().map(Precondition.Verdict::endOffset).orElse(-1L);
+    }
+
+    /** See {@link WriteResult#storedDigest}. */
+    int storedDigest() {
+        return append == null
+                ? -1
+                : append.verdict().map(Precondition.Verdict::storedDigest).orElse(-1);
     }
 
     /** Returns the key's version after a conditional append or its conflict. */
@@ -249,7 +267,8 @@ final class PartitionProduce extends ResolvedPartition {
                 version(),
                 Optional.ofNullable(streamStatus()),
                 unmet(),
-                succeeded ? append.originalTimestampMs() : OptionalLong.empty());
+                succeeded ? append.originalTimestampMs() : OptionalLong.empty(),
+                storedDigest());
     }
 
     private void checkVersion(TopicImage topic, KeyVersion expected) {
@@ -354,6 +373,7 @@ final class PartitionProduce extends ResolvedPartition {
 
     boolean mayBeSlow() {
         return error == Errors.NONE
+                && !isVoid()
                 && !stream.change().has(StreamChange.NO_MESSAGES)
                 && BatchCheck.mayBeSlow(records, settings.batch());
     }

@@ -200,6 +200,9 @@ public final class ProduceHandler implements ApiHandler {
             reply.setErrorMessage(p.message());
             if (p.actualEnd() >= 0 && ctx.apiVersion() >= AppendCondition.FIRST_VERSION) {
                 AppendCondition.addEndOffset(reply, p.actualEnd());
+                if (p.storedDigest() >= 0) {
+                    TaggedValues.addInt(reply, CommandId.DIGEST_TAG, p.storedDigest());
+                }
             }
             for (CheckedBatch.BadRecord bad : p.badRecords()) {
                 reply.recordErrors()

@@ -5,6 +5,7 @@ import io.braid.broker.access.Caller;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.image.ViewImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.records.CommandId;
 import io.braid.protocol.stream.StreamChange;
 import java.util.List;
@@ -50,11 +51,13 @@ record ProduceRouter(
         boolean writes = needed == AclOperation.WRITE;
         // A client without WRITE permission must not learn whether the topic exists.
         boolean named = topic.isPresent() || !byId;
-        if (error == Errors.NONE && named && !authorizer.allowsOnTopic(caller, needed, name)) {
+        boolean claims =
+                CommandId.CLAIMS_TOPIC.equals(name) && caller.principal().equals(Principal.APPENDING_NODE);
+        if (error == Errors.NONE && named && !claims && !authorizer.allowsOnTopic(caller, needed, name)) {
             error = Errors.TOPIC_AUTHORIZATION_FAILED;
         } else if (error == Errors.NONE && topic.isEmpty()) {
             error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        } else if (error == Errors.NONE && topic.get().internal()) {
+        } else if (error == Errors.NONE && topic.get().internal() && !claims) {
             error = Errors.INVALID_TOPIC_EXCEPTION;
             message = "clients may not write to the internal topic " + name;
         } else if (error == Errors.NONE && topic.get().isView()) {

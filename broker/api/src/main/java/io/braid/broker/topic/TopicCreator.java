@@ -16,6 +16,7 @@ import io.braid.image.Configs;
 import io.braid.image.CreationStamps;
 import io.braid.image.PrefixRules;
 import io.braid.protocol.Principal;
+import io.braid.protocol.records.CommandId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -103,7 +104,7 @@ public final class TopicCreator {
                 name,
                 partitions,
                 replicationFactor,
-                Topic.isInternal(name),
+                Topic.isInternal(name) || name.equals(CommandId.CLAIMS_TOPIC),
                 checked.compacted(),
                 stored);
     }

@@ -120,6 +120,7 @@ public final class ForwardedData implements DataService {
                 KeyCondition.versionIn(response),
                 StreamStatus.in(response),
                 KeyRequirement.unmetIn(response),
-                TaggedValues.findLong(response, CommandId.ORIGINAL_TAG));
+                TaggedValues.findLong(response, CommandId.ORIGINAL_TAG),
+                TaggedValues.findInt(response, CommandId.DIGEST_TAG, -1));
     }
 }

@@ -33,6 +33,11 @@ public record Append(
                 topic, partition, records, StreamChange.NONE, OptionalLong.empty(), -1, Optional.empty(), List.of());
     }
 
+    /** Returns an append of which only the batch's header matters. */
+    static Append placeholder(TopicImage topic, int partition, long timestampMs) {
+        return of(topic, partition, List.of(new SimpleRecord(timestampMs, new byte[0])));
+    }
+
     public Append with(StreamChange other) {
         return new Append(topic, partition, records, other, expectedEnd, expectedEpoch, expectedVersion, keys);
     }

@@ -2,7 +2,6 @@ package io.braid.broker.writer;
 
 import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
-import io.braid.broker.handler.Futures;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyQuery;
@@ -21,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -62,6 +62,12 @@ final class AtomicAppend {
     /** Without an id from the client, a transaction has a random one. */
     private final Optional<CommandId> id;
 
+    /** Null without an id from the client. */
+    private final CommandClaim claim;
+
+    /** Whether the last attempt has met another use of its id. */
+    private boolean collided;
+
     private final long startMs;
     private int attempts;
 
@@ -87,6 +93,8 @@ final class AtomicAppend {
         this.id = isOneBatch || isRepeatable
                 ? given
                 : Optional.of(CommandId.of(runtime().random().nextLong(), 0));
+        this.claim = given.map(first -> new CommandClaim(writer, from, groups, first))
+                .orElse(null);
         this.startMs = runtime().monotonicMs();
     }
 
@@ -112,22 +120,50 @@ final class AtomicAppend {
     }
 
     private CompletableFuture<KeysAppended> attempt() {
-        return CompletableFuture.completedFuture(null)
-                .thenCompose(start -> mayBeElsewhere()
-                        ? search().find()
-                        : CompletableFuture.completedFuture(Optional.<KeysAppended>empty()))
-                .thenCompose(earlier ->
-                        earlier.map(CompletableFuture::completedFuture).orElseGet(this::checkAndWrite));
+        CompletableFuture<Void> start = CompletableFuture.completedFuture(null);
+        return collided
+                ? start.thenCompose(now -> afterCollision())
+                : start.thenCompose(now -> checkAndWrite()).exceptionallyCompose(this::onFailure);
     }
 
-    private boolean mayBeElsewhere() {
-        return isRepeatable
-                && groups.stream().anyMatch(group -> CommandSearch.hasChanged(group.topic()))
-                && search().mayBeElsewhere();
+    /** A request that has lost its own claim waits, so that rivals stop making each other's ids void. */
+    private CompletableFuture<KeysAppended> onFailure(Throwable failure) {
+        if (!isRepeatable || Errors.forException(failure) != CommandId.REUSED) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        collided = true;
+        return claim.isFirst() ? CompletableFuture.failedFuture(idInUse()) : attempt();
     }
 
-    private CommandSearch search() {
-        return new CommandSearch(writer, from, request, id.orElseThrow());
+    /** Returns the result of the command that has the id. If there is none, continues with the id's successor. */
+    private CompletableFuture<KeysAppended> afterCollision() {
+        return search().thenCompose(earlier -> earlier.map(CompletableFuture::completedFuture)
+                .orElseGet(() -> claim.advance()
+                        .exceptionally(failure -> {
+                            throw Errors.forException(failure) == CommandId.REUSED
+                                    ? idInUse()
+                                    : new CompletionException(Errors.maybeUnwrapException(failure));
+                        })
+                        .thenCompose(advanced -> {
+                            collided = false;
+                            return attempt();
+                        })));
+    }
+
+    private static ApiException idInUse() {
+        return KeyCondition.UNDECIDED.exception("another request with the same id is running; retry");
+    }
+
+    private CompletableFuture<Optional<KeysAppended>> search() {
+        return new CommandSearch(writer, from, currentId()).result(request);
+    }
+
+    private CommandId currentId() {
+        return isRepeatable ? claim.id() : id.orElseThrow();
+    }
+
+    private CompletableFuture<?> acquireId() {
+        return isRepeatable ? claim.acquire() : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<KeysAppended> checkAndWrite() {
@@ -139,7 +175,10 @@ final class AtomicAppend {
             if (!conflicts.isEmpty()) {
                 return unlessStored(conflicts);
             }
-            return isOneBatch ? writeBatch() : groups.isEmpty() ? validate(Map.of()) : transact();
+            if (isOneBatch) {
+                return acquireId().thenCompose(acquired -> writeBatch());
+            }
+            return groups.isEmpty() ? validate(Map.of()) : transact();
         });
     }
 
@@ -168,7 +207,7 @@ final class AtomicAppend {
     private CompletableFuture<KeysAppended> unlessStored(Map<Integer, Optional<KeyVersion>> conflicts) {
         KeysAppended rejected = new KeysAppended(Map.of(), conflicts);
         return isRepeatable || inDoubt
-                ? search().find().thenApply(found -> found.orElse(rejected))
+                ? search().thenApply(found -> found.orElse(rejected))
                 : CompletableFuture.completedFuture(rejected);
     }
 
@@ -182,9 +221,9 @@ final class AtomicAppend {
     }
 
     private CompletableFuture<KeysAppended> transact() {
-        CommandTransaction transaction = writer.transaction(from, id.orElseThrow());
-        return transaction
-                .begin()
+        CommandTransaction transaction = writer.transaction(from, currentId());
+        return acquireId()
+                .thenCompose(acquired -> transaction.begin())
                 .thenCompose(epoch -> writeAll(epoch)
                         .thenApply(this::outcome)
                         .thenCompose(written -> isNew(written)
@@ -218,13 +257,20 @@ final class AtomicAppend {
 
     private CompletableFuture<List<WriteResult>> writeAll(int epoch) {
         return attempts == 0
-                ? Futures.all(groups.stream()
-                        .map(group -> send(group, OptionalInt.of(epoch)))
-                        .toList())
+                ? writeRest(epoch, new ArrayList<>())
                 : writeInOrder(epoch, new ArrayList<>(), 0, runtime().monotonicMs() + MAX_HOLD_MS);
     }
 
-    /** Stops after the first error. */
+    private CompletableFuture<List<WriteResult>> writeRest(int epoch, List<WriteResult> results) {
+        return SharedWriter.forAll(
+                        groups.subList(results.size(), groups.size()), group -> send(group, OptionalInt.of(epoch)))
+                .thenApply(rest -> {
+                    results.addAll(rest);
+                    return results;
+                });
+    }
+
+    /** Stops after the first error. After a conflict, the arbiter must still confirm that the id is not void. */
     private CompletableFuture<List<WriteResult>> writeInOrder(
             int epoch, List<WriteResult> results, int waits, long untilMs) {
         return send(groups.get(results.size()), OptionalInt.of(epoch)).thenCompose(result -> {
@@ -232,6 +278,9 @@ final class AtomicAppend {
                 return pause(waits).thenCompose(paused -> writeInOrder(epoch, results, waits + 1, untilMs));
             }
             results.add(result);
+            if (isRepeatable && !result.unmet().isEmpty()) {
+                return writeRest(epoch, results);
+            }
             return result.error() == Errors.NONE && results.size() < groups.size()
                     ? writeInOrder(epoch, results, 0, untilMs)
                     : CompletableFuture.completedFuture(results);
@@ -244,7 +293,9 @@ final class AtomicAppend {
                         .map(request::get)
                         .map(key -> new KeyRequirement(key.key(), key.inHome()))
                         .toList());
-        return id.isPresent() ? writer.append(from, append, group.idIn(id.get()), epoch) : writer.append(from, append);
+        return id.isPresent()
+                ? writer.append(from, append, group.idIn(currentId()), epoch)
+                : writer.append(from, append);
     }
 
     /** Includes the keys without a condition, because two appends could otherwise reach them in different orders. */
@@ -270,7 +321,7 @@ final class AtomicAppend {
             PartitionGroup group = groups.get(i);
             WriteResult result = results.get(i);
             if (result.error() == CommandId.REUSED) {
-                throw group.failure(result);
+                throw CommandId.REUSED.exception();
             } else if (!result.unmet().isEmpty()) {
                 List<Integer> checked = checkedBy(group);
                 result.unmet().forEach((index, current) -> conflicts.put(checked.get(index), Optional.of(current)));
@@ -284,7 +335,10 @@ final class AtomicAppend {
         if (duplicates > 0 && duplicates + failures.size() < results.size()) {
             throw CommandId.REUSED.exception(); // a topic was created again, or some partitions have forgotten the id
         }
-        if (conflicts.isEmpty() && !failures.isEmpty()) {
+        // A conflict can be with the command's own records under a successor of the id, which only the arbiter reveals.
+        boolean doubtful =
+                isRepeatable && failures.stream().anyMatch(one -> Errors.forException(one) != KeyCondition.UNDECIDED);
+        if (doubtful || (conflicts.isEmpty() && !failures.isEmpty())) {
             throw failures.stream()
                     .filter(one -> !(one instanceof RetriableException))
                     .findFirst()
@@ -301,7 +355,7 @@ final class AtomicAppend {
         return CommandTransaction.isOver(result.error())
                 ? Errors.COORDINATOR_NOT_AVAILABLE.exception(
                         "the transaction of the append has timed out, or a retry has replaced it; retry")
-                : group.failure(result);
+                : PartitionGroup.failure(group.topic(), group.partition(), result);
     }
 
     /** Waits for a random time, so that rivals stop colliding. */

@@ -2,55 +2,37 @@ package io.braid.broker.writer;
 
 import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
-import io.braid.broker.handler.Futures;
 import io.braid.image.CreationStamps;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.records.CommandId;
-import io.braid.protocol.stream.StreamChange;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
- * Finds the batches of an earlier attempt without writing. A partition recognizes only its own duplicates, so the search also
- * queries the partitions that earlier placements would have chosen. Owned by the sender's loop.
+ * Finds the batches of an earlier command without writing. The {@linkplain CommandClaim arbiter} of each topic knows whether there
+ * are any, so only a repeated command queries further partitions. Each search fails with the exception of a Kafka error, which is
+ * retriable while a transaction with the id is open. Runs on the sender's loop.
  */
-public final class CommandSearch {
-    public static final int MAX_QUERIES = 1_000;
-    private static final List<SimpleRecord> PLACEHOLDER = List.of(new SimpleRecord(0, new byte[0]));
+public record CommandSearch(SharedWriter writer, Sender from, CommandId id) {
+    private static final int MAX_CONCURRENT_QUERIES = 256;
 
-    private final SharedWriter writer;
-    private final Sender from;
-    private final List<KeyWrite> request;
-    private final CommandId id;
-
-    /** For each written topic, the different ways in which its keys may have been grouped. */
-    private final Map<Uuid, Set<List<PartitionGroup>>> layouts = new LinkedHashMap<>();
-
-    private final Map<PartitionGroup, CompletableFuture<WriteResult>> queries = new LinkedHashMap<>();
-
-    CommandSearch(SharedWriter writer, Sender from, List<KeyWrite> request, CommandId id) {
-        this.writer = writer;
-        this.from = from;
-        this.request = request;
-        this.id = id;
-        for (KeyWrite key : request) {
-            if (!key.records().isEmpty()) {
-                layouts.computeIfAbsent(key.topic().id(), unused -> layoutsOf(key.topic()));
-            }
-        }
-    }
+    /** The last record of a batch. */
+    public record Position(String topic, int partition, long offset) {}
 
     /** Returns the current placement, and then those that the topic may have had. */
     public static Set<KeyPlacement> placements(TopicImage topic) {
@@ -68,76 +50,139 @@ public final class CommandSearch {
         return all;
     }
 
-    /** Returns whether the keys of a topic may have had other partitions. */
-    static boolean hasChanged(TopicImage topic) {
-        return topic.keyPlacement().epoch() > 0
-                || !CreationStamps.earlierCounts(topic).isEmpty();
+    /** Returns whether partition 0 may have been the only one, and so may be an arbiter without a claim. */
+    static boolean hasGrown(TopicImage topic) {
+        return !CreationStamps.earlierCounts(topic).isEmpty();
     }
 
-    private Set<List<PartitionGroup>> layoutsOf(TopicImage topic) {
-        Set<List<PartitionGroup>> all = new LinkedHashSet<>();
-        for (KeyPlacement placement : placements(topic)) {
-            all.add(PartitionGroup.of(
-                    request,
-                    other -> Optional.of(placement).filter(any -> other.id().equals(topic.id()))));
-        }
-        return all;
+    /** Finds the id's batches in some topics, whatever their content. */
+    public CompletableFuture<List<Position>> positions(List<TopicImage> topics) {
+        List<Position> found = new ArrayList<>();
+        return SharedWriter.forAll(topics, topic -> locate(topic, id)).thenCompose(first -> {
+            CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+            if (first.stream().anyMatch(Optional::isPresent)) {
+                // A transaction that has committed meanwhile can have written to a topic that has already responded.
+                for (TopicImage topic : topics) {
+                    done = done.thenCompose(earlier -> locate(topic, id))
+                            .thenCompose(stored -> stored.map(used -> addPositions(topic, used, found))
+                                    .orElseGet(() -> CompletableFuture.completedFuture(null)));
+                }
+            }
+            return done.thenApply(all -> found.stream()
+                    .sorted(Comparator.comparing(Position::topic).thenComparingInt(Position::partition))
+                    .toList());
+        });
     }
 
-    /** Returns whether the current partitions might not recognize a retry. */
-    boolean mayBeElsewhere() {
-        return layouts.values().stream().anyMatch(ways -> ways.size() > 1);
+    private CompletableFuture<Void> addPositions(TopicImage topic, CommandId used, List<Position> found) {
+        return inWindows(
+                0,
+                topic.partitionCount(),
+                partition -> query(topic, partition, used.asVoid()).thenAccept(result -> {
+                    if (result.error() == CommandId.REUSED) {
+                        found.add(new Position(
+                                topic.name(), partition, result.endOffset().orElseThrow() - 1));
+                    }
+                }));
     }
 
-    /** Completes with empty if no partition has the command. May be called once. */
-    CompletableFuture<Optional<KeysAppended>> find() {
-        List<PartitionGroup> groups = layouts.values().stream()
-                .flatMap(Set::stream)
+    /** Returns the result of the request if an earlier attempt has stored it. Fails with {@link CommandId#REUSED} if the content differs. */
+    public CompletableFuture<Optional<KeysAppended>> result(List<KeyWrite> request) {
+        Map<Uuid, TopicImage> written = new LinkedHashMap<>();
+        request.stream()
+                .filter(key -> !key.records().isEmpty())
+                .forEach(key -> written.put(key.topic().id(), key.topic()));
+        List<TopicImage> topics = List.copyOf(written.values());
+        return SharedWriter.forAll(topics, topic -> locate(topic, id))
+                .thenCompose(all -> all.stream()
+                        .flatMap(Optional::stream)
+                        .findFirst()
+                        .map(used -> compare(request, topics, used).thenApply(Optional::of))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+    }
+
+    /** Queries the partitions that each placement would have chosen. */
+    private CompletableFuture<KeysAppended> compare(List<KeyWrite> request, List<TopicImage> topics, CommandId used) {
+        List<List<List<PartitionGroup>>> layouts =
+                topics.stream().map(topic -> layouts(request, topic)).toList();
+        List<PartitionGroup> groups = layouts.stream()
+                .flatMap(List::stream)
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
-        if (groups.size() > MAX_QUERIES) {
-            throw Errors.RECORD_LIST_TOO_LARGE.exception(
-                    "an earlier attempt could have stored these records in more than " + MAX_QUERIES
-                            + " partitions; send fewer keys in one request");
-        }
-        for (PartitionGroup group : groups) {
-            queries.put(group, query(writer, from, group.topic(), group.partition(), group.idIn(id)));
-        }
-        return Futures.all(List.copyOf(queries.values())).thenApply(done -> decide());
+        Map<PartitionGroup, WriteResult> results = new HashMap<>();
+        return inWindows(0, groups.size(), index -> {
+                    PartitionGroup group = groups.get(index);
+                    return query(group.topic(), group.partition(), group.idIn(used))
+                            .thenAccept(result -> results.put(group, result));
+                })
+                .thenApply(done -> {
+                    Map<Integer, KeysAppended.Stored> stored = new TreeMap<>();
+                    layouts.forEach(ways -> ways.stream()
+                            .filter(layout -> layout.stream()
+                                    .allMatch(group -> results.get(group).error() == Errors.NONE))
+                            .findFirst()
+                            .orElseThrow(CommandId.REUSED::exception)
+                            .forEach(group -> group.addTo(stored, request, results.get(group))));
+                    return new KeysAppended(stored, Map.of());
+                });
     }
 
-    static CompletableFuture<WriteResult> query(
-            SharedWriter writer, Sender from, TopicImage topic, int partition, CommandId id) {
-        return writer.append(
-                from, Append.of(topic, partition, PLACEHOLDER).with(StreamChange.QUERY), id, OptionalInt.empty());
+    private static List<List<PartitionGroup>> layouts(List<KeyWrite> request, TopicImage topic) {
+        return placements(topic).stream()
+                .map(placement -> PartitionGroup.of(
+                        request,
+                        other -> Optional.of(placement).filter(any -> other.id().equals(topic.id()))))
+                .toList();
     }
 
-    private Optional<KeysAppended> decide() {
-        boolean known = false;
-        for (PartitionGroup group : queries.keySet()) {
-            Errors error = result(group).error();
-            if (error != Errors.NONE && error != CommandId.UNKNOWN && error != CommandId.REUSED) {
-                throw group.failure(result(group));
+    /** Returns the id or the successor under which a topic has stored a command. */
+    private CompletableFuture<Optional<CommandId>> locate(TopicImage topic, CommandId next) {
+        return arbiters(topic, next)
+                .thenCompose(arbiters -> SharedWriter.forAll(arbiters, one -> query(topic, one, next.asVoid())))
+                .thenCompose(results -> {
+                    if (results.stream().anyMatch(result -> result.error() == CommandId.REUSED)) {
+                        return CompletableFuture.completedFuture(Optional.of(next));
+                    }
+                    return results.stream().anyMatch(result -> result.error() == Errors.NONE)
+                            ? locate(topic, next.next())
+                            : CompletableFuture.completedFuture(Optional.empty());
+                });
+    }
+
+    private CompletableFuture<List<Integer>> arbiters(TopicImage topic, CommandId next) {
+        if (topic.partitionCount() == 1) {
+            return CompletableFuture.completedFuture(List.of(0));
+        }
+        return writer.claim(from, next.claim(topic.id(), 0).asVoid(), false).thenApply(result -> {
+            List<Integer> arbiters = new ArrayList<>(hasGrown(topic) ? List.of(0) : List.of());
+            if (result.error() != CommandId.UNKNOWN) {
+                arbiters.add(CommandClaim.arbiterIn(result, topic));
             }
-            known |= error != CommandId.UNKNOWN;
-        }
-        if (!known) {
-            return Optional.empty();
-        }
-        Map<Integer, KeysAppended.Stored> stored = new TreeMap<>();
-        for (Set<List<PartitionGroup>> ways : layouts.values()) {
-            ways.stream()
-                    .filter(layout ->
-                            layout.stream().allMatch(group -> result(group).error() == Errors.NONE))
-                    .findFirst()
-                    .orElseThrow(CommandId.REUSED::exception)
-                    .forEach(group -> group.addTo(stored, request, result(group)));
-        }
-        return Optional.of(new KeysAppended(stored, Map.of()));
+            return arbiters;
+        });
     }
 
-    private WriteResult result(PartitionGroup group) {
-        return queries.get(group).join();
+    /** Completes with NONE if the partition has the id with this digest, and otherwise with REUSED or UNKNOWN. */
+    private CompletableFuture<WriteResult> query(TopicImage topic, int partition, CommandId probe) {
+        return writer.query(from, topic, partition, probe).thenApply(result -> {
+            Errors error = result.error();
+            if (error != Errors.NONE && error != CommandId.UNKNOWN && error != CommandId.REUSED) {
+                throw PartitionGroup.failure(topic, partition, result);
+            }
+            return result;
+        });
+    }
+
+    private CompletableFuture<Void> inWindows(int first, int count, IntFunction<CompletableFuture<Void>> query) {
+        if (first == count) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (from.abandoned().getAsBoolean()) {
+            return CompletableFuture.failedFuture(Errors.REQUEST_TIMED_OUT.exception("the client has disconnected"));
+        }
+        int end = first + Math.min(count - first, MAX_CONCURRENT_QUERIES);
+        return SharedWriter.forAll(IntStream.range(first, end).boxed().toList(), query::apply)
+                .thenComposeAsync(done -> inWindows(end, count, query), from.loop());
     }
 }

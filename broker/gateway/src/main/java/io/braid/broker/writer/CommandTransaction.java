@@ -1,9 +1,7 @@
 package io.braid.broker.writer;
 
-import io.braid.broker.access.Caller;
 import io.braid.broker.data.Sender;
 import io.braid.broker.gateway.InternalRequests;
-import io.braid.protocol.Principal;
 import io.braid.protocol.records.CommandId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,13 +28,8 @@ final class CommandTransaction {
     private final boolean hasStateTopic;
 
     CommandTransaction(InternalRequests requests, Sender from, CommandId id, boolean hasStateTopic) {
-        Caller user = from.caller();
         this.requests = requests;
-        this.node = new Sender(
-                new Caller(Principal.APPENDING_NODE, user.listener(), user.remoteAddress(), user.clientId()),
-                from.loop(),
-                pauseMs -> {},
-                () -> false);
+        this.node = SharedWriter.asNode(from);
         this.id = id;
         this.hasStateTopic = hasStateTopic;
     }

@@ -59,7 +59,8 @@ record PartitionGroup(TopicImage topic, int partition, List<Integer> keys, int s
 
     /** Includes the shape in the digest, so that a retry never takes offsets from a batch with other keys. */
     CommandId idIn(CommandId command) {
-        return new CommandId(command.producerId(), (command.digest() ^ shape) & Integer.MAX_VALUE);
+        return new CommandId(
+                command.producerId(), Math.max(CommandId.VOID + 1, (command.digest() ^ shape) & Integer.MAX_VALUE));
     }
 
     Append append(List<KeyWrite> request) {
@@ -78,7 +79,7 @@ record PartitionGroup(TopicImage topic, int partition, List<Integer> keys, int s
     }
 
     /** Returns the exception for a batch that was rejected. */
-    ApiException failure(WriteResult result) {
+    static ApiException failure(TopicImage topic, int partition, WriteResult result) {
         if (result.stream().isPresent()) {
             return Errors.POLICY_VIOLATION.exception(
                     "stream " + topic.name() + " is closed or has expired; write to another topic");

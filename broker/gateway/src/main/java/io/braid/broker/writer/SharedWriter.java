@@ -1,15 +1,21 @@
 package io.braid.broker.writer;
 
+import io.braid.broker.access.Caller;
 import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.gateway.InternalRequests;
+import io.braid.broker.handler.Futures;
 import io.braid.image.ClusterImage;
+import io.braid.image.TopicImage;
+import io.braid.protocol.Principal;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyQuery;
 import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.records.CommandId;
+import io.braid.protocol.runtime.NodeRuntime;
+import io.braid.protocol.stream.StreamChange;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -54,14 +60,20 @@ public final class SharedWriter {
     private final Supplier<ClusterImage> images;
     private final Supplier<CompletableFuture<OptionalLong>> producerIds;
     private final Map<EventExecutor, AppendQueue> byLoop = new ConcurrentHashMap<>();
+    private final Supplier<CompletableFuture<Errors>> claimsTopic;
     private final CreationQueue creations;
 
-    /** @param producerIds allocates an unused id, or none if no controller is available */
+    /**
+     * @param producerIds allocates an unused id, or none if no controller is available
+     * @param claimsTopic creates {@link CommandId#CLAIMS_TOPIC} if it is missing
+     */
     public SharedWriter(
             InternalRequests requests,
             DataService data,
             Supplier<ClusterImage> images,
-            Supplier<CompletableFuture<OptionalLong>> producerIds) {
+            Supplier<CompletableFuture<OptionalLong>> producerIds,
+            Supplier<CompletableFuture<Errors>> claimsTopic) {
+        this.claimsTopic = claimsTopic;
         this.requests = requests;
         this.data = data;
         this.creations = new CreationQueue(requests);
@@ -117,9 +129,42 @@ public final class SharedWriter {
         return new AtomicAppend(this, from, keys, id, reader).run();
     }
 
-    /** Returns the result of an earlier attempt of the other overload, if any has stored the records. Must be called on the sender's loop. */
-    public CompletableFuture<Optional<KeysAppended>> find(Sender from, List<KeyWrite> keys, CommandId id) {
-        return new CommandSearch(this, from, keys, id).find();
+    /** Asks a partition for a command; see {@link CommandSearch}. */
+    CompletableFuture<WriteResult> query(Sender from, TopicImage topic, int partition, CommandId id) {
+        return append(from, Append.placeholder(topic, partition, 0).with(StreamChange.QUERY), id, OptionalInt.empty());
+    }
+
+    /** Stores or queries a {@linkplain CommandClaim claim}. */
+    CompletableFuture<WriteResult> claim(Sender from, CommandId claim, boolean store) {
+        Optional<TopicImage> topic = images.get().topic(CommandId.CLAIMS_TOPIC);
+        if (topic.isEmpty()) {
+            return claimsTopic
+                    .get()
+                    .thenComposeAsync(
+                            error -> images.get().topic(CommandId.CLAIMS_TOPIC).isPresent()
+                                    ? claim(from, claim, store)
+                                    : CompletableFuture.completedFuture(WriteResult.failed(
+                                            error == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : error, null)),
+                            from.loop());
+        }
+        int partition = Math.floorMod(claim.producerId(), topic.get().partitionCount());
+        Append append = Append.placeholder(
+                topic.get(), partition, NodeRuntime.of(from.loop()).wallMs());
+        return append(asNode(from), store ? append : append.with(StreamChange.QUERY), claim, OptionalInt.empty());
+    }
+
+    /** Returns the sender of the steps for which the user needs no permission. */
+    static Sender asNode(Sender from) {
+        Caller user = from.caller();
+        return new Sender(
+                new Caller(Principal.APPENDING_NODE, user.listener(), user.remoteAddress(), user.clientId()),
+                from.loop(),
+                pauseMs -> {},
+                () -> false);
+    }
+
+    static <T, R> CompletableFuture<List<R>> forAll(List<T> items, Function<T, CompletableFuture<R>> step) {
+        return Futures.all(items.stream().map(step).toList());
     }
 
     /** Sends a command's batch, which needs no lane. With an epoch, it belongs to the command's transaction. */

@@ -50,7 +50,8 @@ class DirectDataTest {
                 VERSION.filter(any -> hasVersion),
                 Optional.empty(),
                 Map.of(),
-                OptionalLong.empty());
+                OptionalLong.empty(),
+                -1);
 
         assertThat(DirectData.afterRetry(write, first, result).error()).isEqualTo(expected);
     }

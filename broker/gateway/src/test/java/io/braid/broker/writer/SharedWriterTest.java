@@ -45,7 +45,8 @@ class SharedWriterTest {
             requests,
             new ForwardedData(requests),
             () -> ClusterImage.EMPTY,
-            () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)));
+            () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
+            CompletableFuture::new);
 
     @Test
     void onlyTheAppendsOfOneHostShareARequest() {

@@ -52,7 +52,11 @@ class StreamDeletionTest implements MetadataSource, StreamStore.Node {
         DeleteTopicsResponseData deleted = new DeleteTopicsResponseData();
         deleted.responses().add(new DeleteTopicsResponseData.DeletableTopicResult().setName("chat"));
         SharedWriter writer = new SharedWriter(
-                new InternalRequests(request -> request.reply(deleted)), null, this::image, CompletableFuture::new);
+                new InternalRequests(request -> request.reply(deleted)),
+                null,
+                this::image,
+                CompletableFuture::new,
+                CompletableFuture::new);
         Caller caller = new Caller(
                 Principal.ANONYMOUS, "HTTP", new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), "http");
         deletion = new StreamStore(writer, this, (user, operation, type, name) -> true, Runnable::run, this)

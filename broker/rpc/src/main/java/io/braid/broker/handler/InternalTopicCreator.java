@@ -19,6 +19,7 @@ public final class InternalTopicCreator {
     private final String name;
     private final int partitions;
     private final int replicationFactor;
+    private final Configs configs;
     private final PoolPolicy policy;
     private final MetadataSource metadata;
     private final AtomicReference<CompletableFuture<Errors>> creating = new AtomicReference<>();
@@ -26,6 +27,17 @@ public final class InternalTopicCreator {
     /** @param replicationFactor -1 for the number of brokers, up to 3 */
     public InternalTopicCreator(
             String name, int partitions, int replicationFactor, PoolPolicy policy, MetadataSource metadata) {
+        this(name, partitions, replicationFactor, Map.of("cleanup.policy", "compact"), policy, metadata);
+    }
+
+    public InternalTopicCreator(
+            String name,
+            int partitions,
+            int replicationFactor,
+            Map<String, String> configs,
+            PoolPolicy policy,
+            MetadataSource metadata) {
+        this.configs = Configs.of(configs);
         this.name = name;
         this.partitions = partitions;
         this.replicationFactor = replicationFactor;
@@ -46,14 +58,8 @@ public final class InternalTopicCreator {
         if (inFlight != null) {
             return inFlight;
         }
-        NewTopic topic = new NewTopic(
-                metadata.runtime().randomUuid(),
-                name,
-                partitions,
-                replicationFactor,
-                true,
-                true,
-                Configs.of(Map.of("cleanup.policy", "compact")));
+        NewTopic topic =
+                new NewTopic(metadata.runtime().randomUuid(), name, partitions, replicationFactor, true, true, configs);
         var unused = metadata.submit(new Command.CreateTopics(List.of(topic), policy, false))
                 .whenComplete((result, thrown) -> {
                     Errors error = thrown != null

@@ -16,6 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
  * @param logStartOffset the first existing offset
  * @param highWatermark the first offset that consumers may not see
  * @param lastStableOffset the first offset that read_committed consumers may not see; at most the high watermark
+ * @param uncommittedEnd the first offset that read_uncommitted consumers may not see, because an atomic append there is undecided;
+ *     at most the high watermark
  * @param aborted the transactions whose records read_committed consumers skip
  * @param settled whether the high watermark is at least as high as any that clients have seen (KIP-207); false on a
  *     follower, and on a new leader until the start of its epoch is committed
@@ -28,12 +30,37 @@ public record PartitionSnapshot(
         long logStartOffset,
         long highWatermark,
         long lastStableOffset,
+        long uncommittedEnd,
         AbortedRanges aborted,
         boolean settled,
         boolean leads,
         Optional<ReadableRecords> view) {
     /** The snapshot of a copy that clients no longer use. */
     static final PartitionSnapshot MOVED_AWAY = failed(Errors.NOT_LEADER_OR_FOLLOWER, -1);
+
+    /** Creates the snapshot of a partition without an undecided atomic append. */
+    public PartitionSnapshot(
+            Errors error,
+            int leaderEpoch,
+            long logStartOffset,
+            long highWatermark,
+            long lastStableOffset,
+            AbortedRanges aborted,
+            boolean settled,
+            boolean leads,
+            Optional<ReadableRecords> view) {
+        this(
+                error,
+                leaderEpoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                highWatermark,
+                aborted,
+                settled,
+                leads,
+                view);
+    }
 
     public static PartitionSnapshot failed(Errors error, int leaderEpoch) {
         return new PartitionSnapshot(
@@ -59,7 +86,16 @@ public record PartitionSnapshot(
             return failed(clientEpoch < epoch ? Errors.FENCED_LEADER_EPOCH : Errors.UNKNOWN_LEADER_EPOCH, epoch);
         }
         return new PartitionSnapshot(
-                error, epoch, logStartOffset, highWatermark, lastStableOffset, aborted, settled, leads, view);
+                error,
+                epoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                uncommittedEnd,
+                aborted,
+                settled,
+                leads,
+                view);
     }
 
     /**
@@ -68,7 +104,16 @@ public record PartitionSnapshot(
      */
     PartitionSnapshot asFollower() {
         return new PartitionSnapshot(
-                error, leaderEpoch, logStartOffset, highWatermark, lastStableOffset, aborted, false, false, view);
+                error,
+                leaderEpoch,
+                logStartOffset,
+                highWatermark,
+                lastStableOffset,
+                uncommittedEnd,
+                aborted,
+                false,
+                false,
+                view);
     }
 
     /** Returns the snapshot without the records of pending erasures. */
@@ -79,6 +124,7 @@ public record PartitionSnapshot(
                 logStartOffset,
                 highWatermark,
                 lastStableOffset,
+                uncommittedEnd,
                 aborted,
                 settled,
                 leads,
@@ -91,7 +137,7 @@ public record PartitionSnapshot(
      * @param committed whether the reader uses read_committed isolation
      */
     public long endOffset(boolean committed) {
-        return committed ? lastStableOffset : highWatermark;
+        return committed ? lastStableOffset : uncommittedEnd;
     }
 
     /** Returns the exact last stable offset. May block for a view, where the shard knows only an approximation. */

@@ -276,6 +276,9 @@ final class ShardReads extends ShardComponent implements Shards.Snapshots, Shard
                 replica.logStartOffset(row),
                 replica.highWatermark(row),
                 replica.lastStableOffset(row),
+                Math.max(
+                        replica.logStartOffset(row),
+                        log.transactions().firstUndecidedCommand(row, replica.highWatermark(row))),
                 log.transactions().aborted(row),
                 replica.settled(),
                 replica.leads(),

@@ -26,7 +26,7 @@ public final class ViewBatches {
          * Returns false to stop.
          *
          * @param logStartOffset the first existing offset of the batch's partition
-         * @param open whether the batch follows its partition's last stable offset; only known if aborted batches are skipped
+         * @param open whether an undecided transaction hides the batch from the reader
          */
         boolean visit(OrderedBatch batch, String topic, long logStartOffset, boolean open) throws IOException;
     }

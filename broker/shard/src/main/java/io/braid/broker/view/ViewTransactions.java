@@ -12,6 +12,7 @@ import io.braid.log.read.ExpectedBatches;
 import io.braid.log.read.LogOffsets;
 import io.braid.log.read.OrderedBatch;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -54,15 +55,17 @@ final class ViewTransactions {
     private final ShardAccess shards;
     private final int shardId;
     private final EntryView entries;
-    private final boolean filters;
+    private final boolean committed;
+    private final boolean decided;
     private final Map<Partition, PartitionSnapshot> known = new HashMap<>();
 
-    /** @param committed whether the reader uses read_committed. Otherwise every batch counts as committed */
+    /** @param committed whether the reader uses read_committed. Otherwise only the batches of atomic appends are looked up */
     ViewTransactions(ShardAccess shards, SharedLogSnapshot sharedLog, boolean committed) {
         this.shards = shards;
         this.shardId = sharedLog.shardId();
         this.entries = sharedLog.entries();
-        this.filters = committed && !sharedLog.decided();
+        this.committed = committed;
+        this.decided = sharedLog.decided();
     }
 
     /**
@@ -74,7 +77,9 @@ final class ViewTransactions {
     Outcome of(OrderedBatch next, ViewTopics topics) throws IOException {
         ByteBuffer batch = next.bytes();
         int at = next.at();
-        if (!filters || !BatchHeader.isTransactional(batch, at)) {
+        if (decided
+                || !BatchHeader.isTransactional(batch, at)
+                || !(committed || CommandId.isCommand(BatchHeader.producerId(batch, at)))) {
             return Outcome.COMMITTED;
         }
         Partition key = new Partition(new Uuid(next.topicIdMsb(), next.topicIdLsb()), next.partition());
@@ -88,7 +93,7 @@ final class ViewTransactions {
         if (BatchHeader.lastOffset(batch, at) < snapshot.logStartOffset()) {
             return Outcome.DELETED;
         }
-        if (BatchHeader.lastOffset(batch, at) >= snapshot.lastStableOffset()) {
+        if (BatchHeader.lastOffset(batch, at) >= snapshot.endOffset(committed)) {
             return Outcome.OPEN;
         }
         return snapshot.aborted().contains(BatchHeader.producerId(batch, at), BatchHeader.baseOffset(batch, at))

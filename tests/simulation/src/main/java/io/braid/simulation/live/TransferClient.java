@@ -24,6 +24,7 @@ import io.braid.simulation.live.TransferOracle.Posting;
 import io.braid.simulation.live.TransferOracle.Transfer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -77,13 +78,20 @@ final class TransferClient extends Actor {
         Optional<KeysAppended> result = orEmpty(
                 visit,
                 () -> visit.writer()
-                        .append(sender(visit), transfer.keys, Optional.of(transfer.id), query -> read(visit, query)));
+                        .append(sender(visit), transfer.keys, Optional.of(transfer.id), query -> read(visit, query))
+                        .exceptionally(failure -> {
+                            if (Errors.forException(failure) != CommandId.REUSED) {
+                                throw new CompletionException(Errors.maybeUnwrapException(failure));
+                            }
+                            oracle.onReused(transfer);
+                            return new KeysAppended(Map.of(), Map.of());
+                        }));
         if (result.isPresent()) {
             oracle.onResult(transfer, result.get());
         }
         if (result.isPresent() && !random.oneIn(5)) { // otherwise the response is lost
             pending = null;
-            if (result.get().conflicts().isEmpty()) {
+            if (!result.get().stored().isEmpty()) {
                 stored.add(transfer);
             }
         }
@@ -126,7 +134,7 @@ final class TransferClient extends Actor {
         if (random.oneIn(4)) {
             keys.add(key(table.get(), "last", Optional.empty(), command));
         }
-        return Optional.of(new Transfer(command, CommandId.of(random.nextLong(), random.nextInt()), keys));
+        return Optional.of(new Transfer(command, oracle.newId(random), keys));
     }
 
     /** @param value null if the key is only read */
@@ -176,10 +184,6 @@ final class TransferClient extends Actor {
             Throwable cause = failure == null ? null : Errors.maybeUnwrapException(failure);
             if (cause != null) {
                 world.log(name + " failed: " + cause);
-                world.check(
-                        Errors.forException(cause) != CommandId.REUSED,
-                        "a retry is no reuse of its id",
-                        () -> pending.name);
             }
             if (cause != null && !(cause instanceof ApiException || cause instanceof KeyReadException)) {
                 throw new CompletionException(cause);

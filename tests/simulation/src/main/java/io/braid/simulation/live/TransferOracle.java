@@ -4,7 +4,9 @@ import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.KeysAppended;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.CommandId;
+import io.braid.simulation.SeededRandom;
 import io.braid.simulation.cluster.World;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,12 @@ final class TransferOracle {
     private final World world;
     private final Map<String, Transfer> transfers = new TreeMap<>();
     private final Map<String, Long> acknowledgedOffsets = new HashMap<>();
+
+    /** The stored command of each id. */
+    private final Map<Long, String> owners = new HashMap<>();
+
+    private final List<Transfer> reused = new ArrayList<>();
+    private long idHash;
 
     /** The balance is absolute after a condition, and unknown in a deposit. */
     record Posting(String transfer, long amount, OptionalLong balance) {
@@ -59,6 +67,16 @@ final class TransferOracle {
         this.world = world;
     }
 
+    /** Sometimes returns the id of the previous command, which may still be running, with other content. */
+    CommandId newId(SeededRandom random) {
+        idHash = idHash != 0 && random.oneIn(5) ? idHash : random.nextLong();
+        return CommandId.of(idHash, random.nextInt());
+    }
+
+    void onReused(Transfer transfer) {
+        reused.add(transfer);
+    }
+
     void onResult(Transfer transfer, KeysAppended result) {
         Map<Integer, Long> offsets = new TreeMap<>();
         result.stored().forEach((index, stored) -> offsets.put(index, stored.baseOffset()));
@@ -67,6 +85,10 @@ final class TransferOracle {
                 "a retry returns the first result",
                 () -> transfer.name + ": " + transfer.offsets + ", then " + result);
         transfer.offsets = offsets;
+        if (!offsets.isEmpty()) {
+            String owner = owners.computeIfAbsent(transfer.id.producerId(), id -> transfer.name);
+            world.check(owner.equals(transfer.name), "an id stores one command", () -> owner + " and " + transfer.name);
+        }
         transfers.put(transfer.name, transfer);
         // A deposit into one account waits for no transaction, so an open one can still hide it.
         if (transfer.keys.size() > 1 || transfer.keys.get(0).isConditional()) {
@@ -86,6 +108,13 @@ final class TransferOracle {
 
     /** @param records all committed records of the accounts, in the order of their partitions */
     void verify(List<ConsumerRecord<String, String>> records) {
+        for (Transfer transfer : reused) {
+            world.check(
+                    !owners.getOrDefault(transfer.id.producerId(), transfer.name)
+                            .equals(transfer.name),
+                    "a retry is no reuse of its id",
+                    () -> transfer.name);
+        }
         Set<String> expected = new TreeSet<>();
         for (Transfer transfer : transfers.values()) {
             transfer.offsets.forEach((index, offset) -> {

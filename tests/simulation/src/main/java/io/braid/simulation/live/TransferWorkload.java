@@ -26,7 +26,12 @@ public final class TransferWorkload extends Actor implements Workload {
                     "read-keys-unchecked",
                     "a transaction does not validate the keys that it has only read",
                     "transfers",
-                    cluster -> Probes.skip("io.braid.broker.writer.KeyValidation.holds", true)));
+                    cluster -> Probes.skip("io.braid.broker.writer.KeyValidation.holds", true)),
+            new Bug(
+                    "arbiter-ignored",
+                    "a command with an id need not write to the id's arbiter",
+                    "transfers",
+                    cluster -> Probes.skip("io.braid.broker.writer.CommandClaim.writesTo", true)));
 
     static final String HISTORY = "accounts.history";
     static final String TABLE = "accounts.table";
@@ -70,7 +75,8 @@ public final class TransferWorkload extends Actor implements Workload {
                     cluster.kafkaConsumer("default.api.timeout.ms=150000").endOffsets(all);
             var consumer = cluster.kafkaConsumer(
                     "auto.offset.reset=earliest",
-                    "isolation.level=read_committed",
+                    "isolation.level="
+                            + world.random("transfer-isolation").pick(List.of("read_committed", "read_uncommitted")),
                     "default.api.timeout.ms=150000",
                     "request.timeout.ms=5000");
             consumer.assign(all);

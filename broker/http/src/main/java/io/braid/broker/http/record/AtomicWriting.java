@@ -4,6 +4,7 @@ import io.braid.broker.data.WriteResult;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.writer.CommandSearch;
 import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.KeysAppended;
 import io.braid.broker.writer.SharedWriter;
@@ -54,7 +55,11 @@ record AtomicWriting(Call call, SharedWriter writer, List<KeyWrite> keys, Option
                     if (!error.status().equals(HttpResponseStatus.PRECONDITION_FAILED)) {
                         throw error;
                     }
-                    return onLoop(call, () -> writer.find(call.client().sender(), keys, id.orElseThrow()))
+                    return onLoop(
+                                    call,
+                                    () -> new CommandSearch(
+                                                    writer, call.client().sender(), id.orElseThrow())
+                                            .result(keys))
                             .thenApply(found -> toKeyResponse(found.orElseThrow(() -> error)));
                 });
     }

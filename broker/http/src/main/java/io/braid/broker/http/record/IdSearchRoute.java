@@ -7,7 +7,7 @@ import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.writer.CommandPositions;
+import io.braid.broker.writer.CommandSearch;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
@@ -44,7 +44,7 @@ record IdSearchRoute(Cluster cluster, SharedWriter writer) {
                 .thenApplyAsync( // a topic may be only on disk
                         body -> topics(call, body.path("topics")), call.client().executor())
                 .thenCompose(topics -> AtomicWriting.onLoop(
-                        call, () -> new CommandPositions(writer, call.client().sender(), topics, id).find()))
+                        call, () -> new CommandSearch(writer, call.client().sender(), id).positions(topics)))
                 .thenApply(found -> Response.json(
                         HttpResponseStatus.OK,
                         Fields.of(
@@ -68,7 +68,7 @@ record IdSearchRoute(Cluster cluster, SharedWriter writer) {
         return names.stream().map(name -> cluster.topic(call.withTopic(name))).toList();
     }
 
-    private static Fields fields(CommandPositions.Position position) {
+    private static Fields fields(CommandSearch.Position position) {
         return Fields.of("topic", position.topic())
                 .with("partition", position.partition())
                 .with("offset", position.offset());

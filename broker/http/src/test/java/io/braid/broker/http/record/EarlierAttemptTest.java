@@ -88,7 +88,8 @@ class EarlierAttemptTest {
                 new ForwardedData(
                         new InternalRequests(request -> request.reply(respond((ProduceRequestData) request.body())))),
                 () -> IMAGE,
-                () -> CompletableFuture.completedFuture(OptionalLong.of(1)));
+                () -> CompletableFuture.completedFuture(OptionalLong.of(1)),
+                CompletableFuture::new);
         List<NewRecord> records = IntStream.range(0, keys)
                 .mapToObj(i -> new NewRecord(OptionalInt.empty(), new SimpleRecord(("k" + i).getBytes(UTF_8), null)))
                 .toList();

@@ -65,7 +65,8 @@ class RecordWritingTest {
                     request -> Optional.ofNullable(respond((ProduceRequestData) request.body(), next.next()))
                             .ifPresentOrElse(request::reply, () -> request.close("overloaded")))),
             () -> ClusterImage.EMPTY,
-            () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)));
+            () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
+            CompletableFuture::new);
 
     @ParameterizedTest
     @EnumSource(names = {"BROKER_NOT_AVAILABLE", "NOT_LEADER_OR_FOLLOWER"})

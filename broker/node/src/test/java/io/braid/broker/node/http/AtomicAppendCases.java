@@ -8,8 +8,9 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
-import io.braid.broker.writer.CommandSearch;
 import io.braid.protocol.keys.KeyRequirement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -393,18 +397,87 @@ abstract class AtomicAppendCases extends KeyCases {
     }
 
     @Test
-    @Limit(
-            kind = Limit.Kind.INPUT,
-            of = "Partitions in one search for an id",
-            value = CommandSearch.MAX_QUERIES,
-            unit = "partitions",
-            error = "HTTP 400")
-    void limitsThePartitionsOfASearch() throws Exception {
-        String widest = topic("wide", CommandSearch.MAX_QUERIES);
-        Reply beyond = search("one", "['" + widest + "', '" + topic("wide", 1) + "']");
+    void searchCoversAnyNumberOfPartitions() throws Exception {
+        String t = topic("wide", 1_500);
+        assertThat(ok(search("one", "['" + t + "']")).get("positions")).isEmpty();
 
-        assertThat(beyond.status()).isEqualTo(400);
-        assertThat(beyond.text()).contains("1001 partitions");
-        assertThat(ok(search("one", "['" + widest + "']")).get("positions")).isEmpty();
+        JsonNode first = ok(command("one", item(t, "a", "", 1), item(t, "c", "", 2)));
+
+        assertThat(ok(search("one", "['" + t + "']")).findValues("partition"))
+                .containsExactlyInAnyOrderElementsOf(first.findValues("partition"));
+    }
+
+    @Test
+    void topicStoresOneOfTheCommandsWithAnId() throws Exception {
+        String t = topic("rivals", 4);
+        for (int round = 0; round < 12; round++) {
+            String id = "id-" + round;
+            String[] other = round % 2 == 0
+                    ? new String[] {item(t, "c", "", round)}
+                    : new String[] {item(t, "c", "", round), item(t, "d", "", round)};
+            String first = item(t, "a", "", round);
+
+            List<Reply> replies = concurrently(() -> command(id, first), () -> command(id, other));
+
+            assertThat(replies).extracting(Reply::status).containsExactlyInAnyOrder(200, 422);
+            assertThat(List.of(command(id, first), command(id, other)))
+                    .extracting(Reply::status)
+                    .containsExactly(replies.get(0).status(), replies.get(1).status());
+        }
+        assertThat(history(t, "a").size() + history(t, "c").size()).isEqualTo(12);
+    }
+
+    @Test
+    void idOfARejectedAppendServesOtherPartitions() throws Exception {
+        String t = topic("elsewhere", 4);
+        String outbox = topic("elsewhere", 1);
+        for (String key : List.of("a", "c")) {
+            assertThat(command("one", item(t, key, "'ifExists': true", 1), item(outbox, key, "", 1))
+                            .status())
+                    .isEqualTo(412);
+        }
+        String[] items = {item(t, "d", "'ifExists': false", 2), item(outbox, "d", "'ifExists': false", 2)};
+
+        JsonNode first = ok(command("one", items));
+
+        JsonNode retry = ok(command("one", items));
+        assertThat(retry.get("appends")).isEqualTo(first.get("appends"));
+        assertThat(retry.get("duplicate").asBoolean()).isTrue();
+        assertThat(command("one", item(t, "a", "", 3)).status()).isEqualTo(422);
+        assertThat(command("one", item(outbox, "a", "", 3)).status()).isEqualTo(422);
+        assertThat(ok(search("one", "['" + outbox + "', '" + t + "']")).findValues("offset"))
+                .containsExactlyInAnyOrderElementsOf(first.findValues("offset"));
+        assertThat(values("/v1/topics/" + t + "/records")).containsExactly("2");
+        assertThat(uncommitted(t)).containsExactly("2");
+        assertThat(uncommitted(outbox)).containsExactly("2");
+    }
+
+    @Test
+    void readUncommittedConsumerSeesNoRejectedAppend() throws Exception {
+        String t = topic("hidden", 4);
+        ok(append(item(t, "a", "", 1), item(t, "c", "", 2)));
+        assertThat(append(item(t, "a", "", 3), item(t, "d", "", 4), item(t, "c", "'ifExists': false", 5))
+                        .status())
+                .isEqualTo(412);
+        ok(append(item(t, "a", "", 6), item(t, "c", "", 7)));
+
+        assertThat(uncommitted(t)).containsExactlyInAnyOrder("1", "2", "6", "7");
+    }
+
+    /** Reads a topic to its end with Kafka's default isolation level. */
+    private List<String> uncommitted(String topic) {
+        List<String> values = new ArrayList<>();
+        try (KafkaConsumer<byte[], byte[]> consumer = node.consumer("isolation.level", "read_uncommitted")) {
+            consumer.assign(consumer.partitionsFor(topic).stream()
+                    .map(one -> new TopicPartition(topic, one.partition()))
+                    .toList());
+            consumer.seekToBeginning(consumer.assignment());
+            Map<TopicPartition, Long> ends = consumer.endOffsets(consumer.assignment());
+            Waits.await("the consumer reaches the end").pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(20)).forEach(record -> values.add(Utils.utf8(record.value())));
+                return ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+            });
+        }
+        return values;
     }
 }

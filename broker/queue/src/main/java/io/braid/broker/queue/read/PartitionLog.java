@@ -6,6 +6,7 @@ import io.braid.log.disk.LocalFile;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.read.ReadableRecords;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.records.CommandId;
 import io.braid.protocol.records.FetchedRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -107,9 +108,9 @@ final class PartitionLog extends QueueLog {
         for (int at = bytes.position(); at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
             long base = BatchHeader.baseOffset(bytes, at);
             next = BatchHeader.lastOffset(bytes, at) + 1;
-            boolean open = committed && next > snapshot.lastStableOffset();
+            boolean open = next > snapshot.endOffset(committed);
             boolean skipped = BatchHeader.isControl(bytes, at)
-                    || (committed
+                    || ((committed || CommandId.isCommand(BatchHeader.producerId(bytes, at)))
                             && BatchHeader.isTransactional(bytes, at)
                             && snapshot.aborted().contains(BatchHeader.producerId(bytes, at), base));
             if (!skipped

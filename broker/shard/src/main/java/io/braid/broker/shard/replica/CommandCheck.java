@@ -26,7 +26,8 @@ final class CommandCheck {
             String message = "the id was already used for other records";
             long end = producers.lastOffset(known) + 1;
             append.decided(
-                    new Precondition.Verdict(CommandId.REUSED, message, true, false, end, null), store.nextLsn());
+                    new Precondition.Verdict(CommandId.REUSED, message, true, false, end, null, digest),
+                    store.nextLsn());
         } else {
             append.staged(row, producers.lastOffset(known) - delta);
             append.repeats(producers.commandTimestampMs(known));

@@ -18,6 +18,7 @@ public sealed interface Precondition permits StreamCheck, KeyCheck, EndCheck {
      * @param behindClient whether the client expects entries that this leader lacks, which a newer leader could explain
      * @param endOffset the partition's end offset if that was the condition, the end of the batch that has a reused id, or else -1
      * @param stream the status if the stream's state has decided, or else null
+     * @param storedDigest the digest of the batch that has a reused id, or else -1
      */
     record Verdict(
             Errors error,
@@ -25,5 +26,16 @@ public sealed interface Precondition permits StreamCheck, KeyCheck, EndCheck {
             boolean awaitsCommit,
             boolean behindClient,
             long endOffset,
-            StreamStatus stream) {}
+            StreamStatus stream,
+            int storedDigest) {
+        Verdict(
+                Errors error,
+                String message,
+                boolean awaitsCommit,
+                boolean behindClient,
+                long endOffset,
+                StreamStatus stream) {
+            this(error, message, awaitsCommit, behindClient, endOffset, stream, -1);
+        }
+    }
 }
