@@ -43,6 +43,11 @@ public abstract class DecisionBuilder<R, Q> {
         responses.add(DeferredResponse.of(to, response));
     }
 
+    /** Queues a response that stays true even if no further record is committed. */
+    public <T> void respondEarly(Reply<T> to, T response) {
+        responses.add(DeferredResponse.early(to, response));
+    }
+
     /** Like {@link #respond}, but fails the entire request with an error. */
     public <T> void fail(Reply<T> to, Errors error) {
         responses.add(DeferredResponse.failure(to, error));

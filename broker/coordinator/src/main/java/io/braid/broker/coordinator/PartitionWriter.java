@@ -83,16 +83,26 @@ final class PartitionWriter<R, Q extends CoordinatorRequest> {
             idleMs = worthwhile ? nowMs + IDLE_MS : DeadlineHeap.NEVER;
         }
         if (!batches.isEmpty()) {
-            unflushedResponses.addAll(decision.responses());
+            hold(decision.responses(), unflushedResponses);
             scheduleFlush(nowMs);
         } else if (!inFlight.isEmpty()) {
-            inFlight.getLast().responses.addAll(decision.responses());
+            hold(decision.responses(), inFlight.getLast().responses);
         } else {
             decision.responses().forEach(DeferredResponse::send);
             if (snapshotter.awaitsStored()) {
                 // If the last steps find only deleted state, no append continues the snapshot.
                 writeSnapshotIfDue(nowMs);
                 checkpointIfDue();
+            }
+        }
+    }
+
+    private static void hold(List<DeferredResponse<?>> responses, List<DeferredResponse<?>> untilCommit) {
+        for (DeferredResponse<?> response : responses) {
+            if (response.isEarly()) {
+                response.send();
+            } else {
+                untilCommit.add(response);
             }
         }
     }

@@ -222,9 +222,11 @@ final class AtomicAppend {
 
     private CompletableFuture<KeysAppended> transact() {
         CommandTransaction transaction = writer.transaction(from, currentId());
-        return acquireId()
-                .thenCompose(acquired -> transaction.begin())
+        CompletableFuture<?> acquired = acquireId(); // only the commit depends on it
+        return transaction
+                .begin()
                 .thenCompose(epoch -> writeAll(epoch)
+                        .thenCombine(acquired, (results, unused) -> results)
                         .thenApply(this::outcome)
                         .thenCompose(written -> isNew(written)
                                 ? validate(written.stored())

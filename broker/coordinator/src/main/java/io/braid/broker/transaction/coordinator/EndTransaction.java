@@ -2,6 +2,7 @@ package io.braid.broker.transaction.coordinator;
 
 import io.braid.broker.coordinator.Reply;
 import io.braid.broker.coordinator.ReplyingRequest;
+import io.braid.protocol.records.CommandId;
 import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -110,6 +111,10 @@ record EndTransaction(
     private void respond(TransactionContext context, TransactionState state) {
         if (context.awaitsMarkers(state)) {
             context.awaitEnd(this);
+            return;
+        }
+        if (CommandId.isCommand(state.producerId()) && state.status() == TransactionStatus.COMPLETE_COMMIT) {
+            context.respondEarly(reply, state.producer()); // the decision and its markers are committed
             return;
         }
         boolean rotates = state.nextProducerId() != TransactionState.NO_PRODUCER;

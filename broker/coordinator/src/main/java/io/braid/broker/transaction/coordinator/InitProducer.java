@@ -66,7 +66,10 @@ record InitProducer(
         }
     }
 
-    /** The state of an earlier attempt may be gone, so only a new stamp can give an epoch that fences its late requests. */
+    /**
+     * The state of an earlier attempt may be gone, so only a new stamp can give an epoch that fences its late requests. The first
+     * join logs the epoch. If a failover loses it before, that join fails, and the command starts again.
+     */
     private void startCommand(TransactionContext context, Optional<TransactionState> known) {
         long producerId = CommandId.producerOf(key);
         TransactionState state = TransactionState.created(producerId, CommandId.TRANSACTION_TIMEOUT_MS, context.nowMs())
@@ -74,7 +77,8 @@ record InitProducer(
                         Math.floorMod(context.newStamp(), COMMAND_EPOCHS))
                 .withDeferred(known.map(TransactionState::deferred).orElse(List.of()));
         if (context.admits(key, user, state)) {
-            assign(context, state);
+            context.remember(key, state);
+            context.respond(reply, state.producer());
         } else {
             context.fail(reply, Errors.POLICY_VIOLATION);
         }

@@ -55,6 +55,11 @@ final class TransactionContext extends DecisionBuilder<TransactionRecord, Transa
         write(new TransactionRecord(transactionalId, Optional.of(state)));
     }
 
+    /** Applies a state that the next coordinator need not know. */
+    void remember(String transactionalId, TransactionState state) {
+        core.state().apply(new TransactionRecord(transactionalId, Optional.of(state)));
+    }
+
     /** Writes a tombstone for the id. */
     void remove(String transactionalId) {
         write(new TransactionRecord(transactionalId, Optional.empty()));
