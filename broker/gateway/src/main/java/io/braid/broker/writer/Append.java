@@ -6,10 +6,12 @@ import io.braid.protocol.keys.KeyRequirement;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.stream.StreamChange;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * One or more records that a partition stores atomically.
@@ -54,9 +56,53 @@ public record Append(
         return new Write(topic, partition, batch, expectedEnd, expectedEpoch, expectedVersion, keys, transactionalId);
     }
 
-    /** Returns whether one batch can serve both appends, given that they are for the same partition. */
+    /**
+     * Returns whether one batch can serve both appends, given that they are for the same partition. Appends with conditions must also
+     * have different {@link #touchedKeys}.
+     */
     boolean mergesWith(Append other) {
-        return change.isQuery() ? change.equals(other.change) : isPlain() && other.isPlain();
+        if (change.isQuery()) {
+            return change.equals(other.change);
+        }
+        return (isPlain() && other.isPlain()) || (dependsOnlyOnKeys() && other.dependsOnlyOnKeys());
+    }
+
+    /** Excludes a mere check of existence, which concurrent appends to the key pass only in a separate batch. */
+    boolean dependsOnlyOnKeys() {
+        return change.isNone()
+                && expectedEnd.isEmpty()
+                && dependsOnKeys()
+                && expectedVersion.filter(KeyVersion::isAnyRecord).isEmpty();
+    }
+
+    /** Returns the conditions on keys in the form that allows several. */
+    List<KeyRequirement> requirements() {
+        return expectedVersion.isEmpty()
+                ? keys
+                : List.of(new KeyRequirement(Utils.toArray(records.get(0).key()), expectedVersion));
+    }
+
+    /** Returns the keys that the append writes or checks. */
+    List<ByteBuffer> touchedKeys() {
+        List<ByteBuffer> touched = new ArrayList<>(records.size() + keys.size());
+        records.forEach(record -> touched.add(record.key()));
+        keys.forEach(required -> touched.add(ByteBuffer.wrap(required.key())));
+        return touched;
+    }
+
+    /** Combines appends that {@linkplain #mergesWith merge}. */
+    static Append merge(List<Append> parts) {
+        Append first = parts.get(0);
+        if (parts.size() == 1 || first.change.isQuery()) {
+            return first;
+        }
+        List<SimpleRecord> records = new ArrayList<>(parts.size());
+        List<KeyRequirement> required = new ArrayList<>(0);
+        for (Append part : parts) {
+            records.addAll(part.records);
+            required.addAll(part.requirements());
+        }
+        return of(first.topic, first.partition, records).requiring(required);
     }
 
     private boolean isPlain() {

@@ -6,12 +6,17 @@ import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyRequirement;
 import io.netty.util.concurrent.EventExecutor;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,10 +29,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * Combines the appends of one pass of an event loop into one call of the {@link DataService} per account and leader. Owned by that loop.
+ *
+ * <p>Appends with conditions on different keys share a batch that has all those conditions. If the leader rejects it, each
+ * append is sent again alone, so none fails because of another.
  *
  * <p>Retries are idempotent without a sequence per partition: each request has a new producer epoch, in which every batch has
  * sequence 0. A later epoch would fence the retry of an earlier one, so the batches in flight to one partition use different
@@ -43,8 +50,12 @@ final class AppendQueue {
     private static final int MAX_REQUEST_BYTES = 1 << 20;
 
     /** The errors that one append can cause for a whole batch, and after which nothing is stored. */
-    private static final Set<Errors> RECORD_ERRORS =
-            EnumSet.of(Errors.INVALID_RECORD, Errors.INVALID_TIMESTAMP, Errors.MESSAGE_TOO_LARGE);
+    private static final Set<Errors> RECORD_ERRORS = EnumSet.of(
+            Errors.INVALID_RECORD,
+            Errors.INVALID_TIMESTAMP,
+            Errors.MESSAGE_TOO_LARGE,
+            KeyCondition.CONFLICT,
+            KeyCondition.UNDECIDED);
 
     private final EventExecutor loop;
     private final DataService data;
@@ -84,6 +95,9 @@ final class AppendQueue {
         final List<Pending> parts = new ArrayList<>(1);
         int sizeBytes;
 
+        /** The keys of all parts, if they have conditions. Null until a second part tries to join. */
+        Set<ByteBuffer> keys;
+
         Batch(PartitionId id, BusyPartition partition, Sender.Account account) {
             this.id = id;
             this.partition = partition;
@@ -93,6 +107,15 @@ final class AppendQueue {
 
         Append first() {
             return parts.get(0).append();
+        }
+
+        /** Returns false if the order of the appends would matter, or if the leader would reject that many conditions. */
+        boolean tryAddKeys(Append append) {
+            keys = keys == null ? new HashSet<>(first().touchedKeys()) : keys;
+            List<ByteBuffer> touched = append.touchedKeys();
+            return keys.size() + touched.size() <= KeyRequirement.MAX_KEYS
+                    && Collections.disjoint(keys, touched)
+                    && keys.addAll(touched);
         }
     }
 
@@ -122,7 +145,8 @@ final class AppendQueue {
         if (batch == null
                 || !batch.account.equals(account)
                 || !batch.first().mergesWith(append)
-                || batch.sizeBytes + sizeBytes > MAX_BATCH_BYTES) {
+                || batch.sizeBytes + sizeBytes > MAX_BATCH_BYTES
+                || (append.dependsOnKeys() && !(acceptsKeyLists() && batch.tryAddKeys(append)))) {
             batch = new Batch(id, partition, account);
             partition.open = mayMerge ? batch : null;
             if (partition.lanes.cardinality() < MAX_LANES) {
@@ -133,6 +157,10 @@ final class AppendQueue {
         }
         batch.parts.add(pending);
         batch.sizeBytes += sizeBytes;
+    }
+
+    private boolean acceptsKeyLists() {
+        return images.get().metadataVersion() >= KeyRequirement.FIRST_LEVEL;
     }
 
     private void enqueue(Batch batch) {
@@ -210,14 +238,8 @@ final class AppendQueue {
     private CompletableFuture<List<WriteResult>> append(List<Batch> batches, long producerId, short epoch) {
         List<Write> writes = new ArrayList<>(batches.size());
         for (Batch batch : batches) {
-            Append first = batch.first();
-            List<SimpleRecord> records =
-                    batch.parts.size() == 1 || first.change().isQuery()
-                            ? first.records()
-                            : batch.parts.stream()
-                                    .flatMap(part -> part.append().records().stream())
-                                    .toList();
-            writes.add(first.toWrite(first.change().batch(producerId, epoch, records), Optional.empty()));
+            Append all = Append.merge(batch.parts.stream().map(Pending::append).toList());
+            writes.add(all.toWrite(all.change().batch(producerId, epoch, all.records()), Optional.empty()));
         }
         IntConsumer throttle = pauseMs -> batches.forEach(
                 batch -> batch.parts.forEach(part -> part.from().throttle().accept(pauseMs)));

@@ -2,6 +2,7 @@ package io.braid.simulation.live;
 
 import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
+import io.braid.broker.handler.Futures;
 import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.KeysAppended;
 import io.braid.image.TopicImage;
@@ -66,6 +67,10 @@ final class TransferClient extends Actor {
     }
 
     private void step(Nodes.Visit visit) throws Exception {
+        if (pending == null && random.oneIn(6)) {
+            appendTogether(visit);
+            return;
+        }
         if (pending == null) {
             pending = !stored.isEmpty() && random.oneIn(8)
                     ? random.pick(stored)
@@ -95,6 +100,29 @@ final class TransferClient extends Actor {
                 stored.add(transfer);
             }
         }
+    }
+
+    /** Sends conditional appends without ids in one pass of the event loop, so that they can share a batch. None is repeated. */
+    private void appendTogether(Nodes.Visit visit) throws Exception {
+        Optional<TopicImage> history = visit.image().topic(TransferWorkload.HISTORY);
+        List<Transfer> together = new ArrayList<>();
+        for (int i = 0; i < 4 && history.isPresent(); i++) {
+            String account = random.pick(ACCOUNTS);
+            load(visit, account).ifPresent(page -> {
+                String command = name + "-" + commands++;
+                Posting posting = new Posting(command, 1, OptionalLong.of(balance(page) + 1));
+                together.add(new Transfer(
+                        command, null, List.of(key(history.get(), account, page.version(), posting.text()))));
+            });
+        }
+        together.forEach(oracle::onSentOnce);
+        var unused = orEmpty(
+                visit,
+                () -> Futures.all(together.stream()
+                        .map(transfer -> visit.writer()
+                                .append(sender(visit), transfer.keys, Optional.empty(), query -> read(visit, query))
+                                .thenAccept(result -> oracle.onResult(transfer, result)))
+                        .toList()));
     }
 
     /** Writes one or two accounts. A conditional command may read a further one, and any command may update the table. */

@@ -30,6 +30,7 @@ final class TransferOracle {
     private final Map<Long, String> owners = new HashMap<>();
 
     private final List<Transfer> reused = new ArrayList<>();
+    private final Map<String, Transfer> sentOnce = new HashMap<>();
     private long idHash;
 
     /** The balance is absolute after a condition, and unknown in a deposit. */
@@ -47,7 +48,7 @@ final class TransferOracle {
         }
     }
 
-    /** A command. Its keys stay the same in every attempt. */
+    /** A command. Its keys stay the same in every attempt. Without an id, it has only one attempt. */
     static final class Transfer {
         final String name;
         final CommandId id;
@@ -73,6 +74,11 @@ final class TransferOracle {
         return CommandId.of(idHash, random.nextInt());
     }
 
+    /** Registers an append to one key whose result may never arrive. */
+    void onSentOnce(Transfer transfer) {
+        sentOnce.put(transfer.name, transfer);
+    }
+
     void onReused(Transfer transfer) {
         reused.add(transfer);
     }
@@ -85,7 +91,7 @@ final class TransferOracle {
                 "a retry returns the first result",
                 () -> transfer.name + ": " + transfer.offsets + ", then " + result);
         transfer.offsets = offsets;
-        if (!offsets.isEmpty()) {
+        if (!offsets.isEmpty() && transfer.id != null) {
             String owner = owners.computeIfAbsent(transfer.id.producerId(), id -> transfer.name);
             world.check(owner.equals(transfer.name), "an id stores one command", () -> owner + " and " + transfer.name);
         }
@@ -108,6 +114,13 @@ final class TransferOracle {
 
     /** @param records all committed records of the accounts, in the order of their partitions */
     void verify(List<ConsumerRecord<String, String>> records) {
+        for (ConsumerRecord<String, String> record : records) {
+            Transfer transfer = sentOnce.get(Posting.parse(record.value()).transfer());
+            if (transfer != null && transfer.offsets == null) {
+                transfer.offsets = Map.of(0, record.offset());
+                transfers.put(transfer.name, transfer);
+            }
+        }
         for (Transfer transfer : reused) {
             world.check(
                     !owners.getOrDefault(transfer.id.producerId(), transfer.name)
