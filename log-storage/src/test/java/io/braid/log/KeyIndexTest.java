@@ -40,6 +40,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +87,36 @@ class KeyIndexTest extends CompactedLog {
         return DurableFiles.list(shard()).stream()
                 .filter(file -> file.getFileName().toString().startsWith("keys"))
                 .toList();
+    }
+
+    @Test
+    void aPageOfKeysReadsOnlyItsOwnBlocksAndCachesThemWithinTheBudget() throws IOException {
+
+        for (int from = 100_000; from < 130_000; from += 2000) {
+            write(TOPIC, 0, numbered(from, from + 2000), "v".repeat(100));
+        }
+        settle();
+        long before = budget.usedBytes();
+
+        assertThat(blocksOfListing("k1234")).isBetween(6L, 7L + status().runs());
+        assertThat(blocksOfListing("k1234")).as("the blocks are cached").isZero();
+        assertThat(blocksOfListing("k111111")).isBetween(1L, 1L + status().runs());
+
+        assertThat(blocksOfListing("k")).isGreaterThan(1000);
+        assertThat(budget.usedBytes() - before).isBetween(budget.limitBytes() / 9, budget.limitBytes() / 8);
+        log.log.keyIndex().remove();
+        assertThat(budget.usedBytes()).isLessThan(before);
+    }
+
+    /** Lists the keys with a prefix, and reads the last record of each. Returns the number of blocks that were read from files. */
+    private long blocksOfListing(String prefix) throws IOException {
+        try (KeyLookup lookup = keys.open(log.log, TOPIC)) {
+            for (byte[] key : all(lookup.keys(bytes(prefix), bytes(prefix)))) {
+                assertThat(lookup.descending(key, 0, Long.MAX_VALUE).next())
+                        .isEqualTo(Long.parseLong(Utils.utf8(key).substring(1)) - 100_000);
+            }
+            return lookup.takeCost() / (4 << 10);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.braid.log.keys;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdCompressCtx;
 import com.github.luben.zstd.ZstdDecompressCtx;
+import io.braid.log.state.CachedIndex;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -21,11 +22,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *          the {@link RecordCopy} or {@link KeyReference}, unless its length is 0
  * </pre>
  */
-final class Block {
+final class Block extends CachedIndex {
     /** A block ends with the entry that brings it to this size. */
     static final int TARGET_BYTES = 2048;
 
     private static final int TRAILER_BYTES = Short.BYTES + Integer.BYTES;
+    /** The heap of the objects, including the entry in the cache. */
+    private static final int OBJECT_BYTES = 200;
+
     private static final int NEW_SERIES = 1;
     private static final int NEW_NAME = 2;
     private static final int FLAG_BITS = 2;
@@ -91,6 +95,11 @@ final class Block {
         } finally {
             DECOMPRESSORS.add(context);
         }
+    }
+
+    @Override
+    public long heapBytes() {
+        return OBJECT_BYTES + bytes.length + (long) size * (COLUMNS * Integer.BYTES + Long.BYTES);
     }
 
     int nameAt(int row) {

@@ -32,27 +32,54 @@ final class Fences extends CachedIndex {
     private final int words;
     private final int wordsAt;
     private final int namesAt;
-    /** The length of the prefix that all names share. */
+    /** The length of the prefix that all names share. The heap has it only once, followed by the rest of each name. */
     private final int sharedBytes;
     /** The next eight bytes of each name. They decide most comparisons, and save two cache misses for each. */
     private final long[] leads;
 
+    /** Changes the array. */
     Fences(byte[] encoded) {
-        bytes = ByteBuffer.wrap(encoded);
-        size = bytes.getInt();
-        words = bytes.getInt();
+        ByteBuffer in = ByteBuffer.wrap(encoded);
+        size = in.getInt();
+        words = in.getInt();
         wordsAt = at(size);
         namesAt = wordsAt + words * Long.BYTES;
-        int shared =
-                size == 0 ? 0 : Arrays.mismatch(encoded, namesAt, nameAt(1), encoded, nameAt(size - 1), nameAt(size));
-        sharedBytes = shared < 0 ? nameAt(1) - namesAt : shared;
+        int firstEnd = namesAt + nameEnd(in, Math.min(0, size - 1));
+        int shared = size < 2
+                ? -1
+                : Arrays.mismatch(
+                        encoded,
+                        namesAt,
+                        firstEnd,
+                        encoded,
+                        namesAt + nameEnd(in, size - 2),
+                        namesAt + nameEnd(in, size - 1));
+        sharedBytes = shared < 0 ? firstEnd - namesAt : shared;
         leads = new long[size];
-        Arrays.setAll(leads, fence -> lead(encoded, nameAt(fence) + sharedBytes, nameAt(fence + 1)));
+        int end = namesAt + sharedBytes;
+        for (int fence = 0; fence < size; fence++) {
+            int from = namesAt + nameEnd(in, fence - 1) + sharedBytes;
+            int length = namesAt + nameEnd(in, fence) - from;
+            leads[fence] = lead(encoded, from, from + length);
+            System.arraycopy(encoded, from, encoded, end, length);
+            end += length;
+        }
+        bytes = ByteBuffer.wrap(Arrays.copyOf(encoded, end));
     }
 
-    /** Returns the position of a name, which is also the end of the previous one. */
-    private int nameAt(int fence) {
-        return namesAt + (fence == 0 ? 0 : bytes.getInt(at(fence - 1) + NAME_END_AT));
+    /** Returns the total length of the whole names up to a fence. */
+    private static int nameEnd(ByteBuffer fences, int fence) {
+        return fence < 0 ? 0 : fences.getInt(at(fence) + NAME_END_AT);
+    }
+
+    /** Returns the position of the rest of a name, which is also the end of the previous one. */
+    private int restAt(int fence) {
+        return namesAt + nameEnd(bytes, fence - 1) - (fence - 1) * sharedBytes;
+    }
+
+    private int compareWithShared(byte[] name) {
+        return Arrays.compareUnsigned(
+                name, 0, Math.min(name.length, sharedBytes), bytes.array(), namesAt, namesAt + sharedBytes);
     }
 
     /** Returns up to eight bytes as a big-endian number, padded with zeros. */
@@ -90,8 +117,7 @@ final class Fences extends CachedIndex {
 
     /** Returns the first part whose last entry is not below the given one, or the size. */
     int ceiling(byte[] name, int partition, long offset) {
-        int outside = Arrays.compareUnsigned(
-                name, 0, Math.min(name.length, sharedBytes), bytes.array(), namesAt, namesAt + sharedBytes);
+        int outside = compareWithShared(name);
         if (outside != 0) {
             return outside < 0 ? 0 : size;
         }
@@ -100,7 +126,7 @@ final class Fences extends CachedIndex {
         for (int high = size; low < high; ) {
             int fence = (low + high) >>> 1;
             if (leads[fence] == lead
-                    ? isBelow(fence, name, partition, offset)
+                    ? isRestBelow(fence, name, partition, offset)
                     : Long.compareUnsigned(leads[fence], lead) < 0) {
                 low = fence + 1;
             } else {
@@ -110,9 +136,16 @@ final class Fences extends CachedIndex {
         return low;
     }
 
-    private boolean isBelow(int fence, byte[] name, int partition, long offset) {
+    /** Returns whether the last entry of a part is below the given one. */
+    boolean isBelow(int fence, byte[] name, int partition, long offset) {
+        int outside = compareWithShared(name);
+        return outside == 0 ? isRestBelow(fence, name, partition, offset) : outside > 0;
+    }
+
+    private boolean isRestBelow(int fence, byte[] name, int partition, long offset) {
         int at = at(fence);
-        int order = Arrays.compareUnsigned(bytes.array(), nameAt(fence), nameAt(fence + 1), name, 0, name.length);
+        int order =
+                Arrays.compareUnsigned(bytes.array(), restAt(fence), restAt(fence + 1), name, sharedBytes, name.length);
         return order < 0
                 || (order == 0
                         && Tags.isBelow(

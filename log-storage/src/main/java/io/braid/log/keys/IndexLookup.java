@@ -11,12 +11,18 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.agrona.collections.IntArrayList;
 import org.apache.kafka.common.Uuid;
 
 /** Combines the candidates of all runs and tails. Owned by one thread. */
 final class IndexLookup implements KeyLookup {
     private static final int CACHED_BLOCKS = 32;
+
+    /** The work of searching one run or tail in memory, in bytes of records. */
+    private static final int SOURCE_COST = 256;
+
+    private static final int HASH_RUN_COST = 4 << 10;
 
     private final OpenIndex index;
     private final long purges;
@@ -25,7 +31,7 @@ final class IndexLookup implements KeyLookup {
     /** Null in a lookup of keys. */
     private final byte[] header;
 
-    private final List<KeyTail> tails;
+    private final List<KeyTail> tails = new ArrayList<>(2);
     private final List<RunLookup> runs = new ArrayList<>();
     private final List<HashRunLookup> hashRuns = new ArrayList<>();
     private final boolean mayBlock;
@@ -45,7 +51,11 @@ final class IndexLookup implements KeyLookup {
         this.index = index;
         this.purges = state.purges();
         this.topic = topic;
-        this.tails = state.tails();
+        for (KeyTail tail : state.tails()) {
+            if (tail.hasTopic(topic)) {
+                tails.add(tail);
+            }
+        }
         this.mayBlock = mayBlock;
         try {
             for (KeyRun run : state.runs()) {
@@ -60,20 +70,28 @@ final class IndexLookup implements KeyLookup {
         }
     }
 
-    /** A name with the hashes by which tails and filters find it. */
-    private final class Term {
+    /** A name, which supplies its hash for the filters. Most steps of a listing need no hash. */
+    private final class Term implements LongSupplier {
         final byte[] name;
-        final long hashed;
-        final long wide;
 
         /** The key by which release 0.5.0 has indexed the term, or null. */
-        final byte[] key;
+        private final byte[] key;
+
+        private long wide;
 
         Term(byte space, byte[] term, byte[] key) {
             this.key = key;
-            hashed = index.hash().of(term, 0, term.length);
             name = Names.of(topic, space, term);
-            wide = index.hash().wide(name, name.length);
+        }
+
+        @Override
+        public long getAsLong() {
+            wide = wide == 0 ? index.hash().wide(name, name.length) : wide;
+            return wide;
+        }
+
+        long tailHash() {
+            return index.hash().of(name, Names.TERM_AT, name.length - Names.TERM_AT);
         }
 
         List<HashRunLookup> hashRuns() {
@@ -103,9 +121,7 @@ final class IndexLookup implements KeyLookup {
     private void addPartitions(Term term, IntArrayList found) throws IOException {
         try {
             for (RunLookup run : runs) {
-                if (run.mayContain(term.name, term.wide)) {
-                    run.addPartitions(term.name, found);
-                }
+                run.addPartitions(term.name, term, found);
             }
             for (HashRunLookup run : term.hashRuns()) {
                 run.addPartitions(term.keyHash(), found);
@@ -114,7 +130,7 @@ final class IndexLookup implements KeyLookup {
             throw rebuilding();
         }
         for (KeyTail tail : tails) {
-            tail.chain(topic, term.hashed, mayBlock).addPartitions(found);
+            tail.chain(topic, term.tailHash(), mayBlock).addPartitions(found);
         }
     }
 
@@ -198,9 +214,10 @@ final class IndexLookup implements KeyLookup {
                 ascending,
                 !Names.hasReferences(name, 0, name.length));
         for (Term term : terms) {
-            long tag = Tags.tag(term.hashed, storedAs);
             for (KeyTail tail : tails) {
-                KeyTail.Chain chain = tail.chain(topic, term.hashed, mayBlock);
+                long hashed = term.tailHash();
+                long tag = Tags.tag(hashed, storedAs);
+                KeyTail.Chain chain = tail.chain(topic, hashed, mayBlock);
                 union.add(
                         ascending ? chain.ascending(term.name, tag, bound) : chain.descending(term.name, tag, bound),
                         unbounded);
@@ -209,7 +226,7 @@ final class IndexLookup implements KeyLookup {
                 KeyRun run = lookup.run;
                 if (ascending ? run.maxOffset >= bound : run.minOffset < bound) {
                     union.add(
-                            lookup.candidates(term.name, term.wide, storedAs, bound, ascending),
+                            lookup.candidates(term.name, term, storedAs, bound, ascending),
                             ascending ? run.minOffset : run.maxOffset);
                 }
             }
@@ -219,6 +236,15 @@ final class IndexLookup implements KeyLookup {
             }
         }
         return union;
+    }
+
+    @Override
+    public long takeCost() {
+        long cost = (long) SOURCE_COST * (tails.size() + runs.size()) + (long) HASH_RUN_COST * hashRuns.size();
+        for (RunLookup run : runs) {
+            cost += run.takeCost();
+        }
+        return cost;
     }
 
     /** The store has already reported the corruption, which starts a rebuild. */

@@ -60,6 +60,9 @@ public interface KeyLookup extends AutoCloseable {
     /** Returns the candidates below an offset, highest first. */
     Offsets descending(byte[] key, int storedAs, long endOffset) throws IOException;
 
+    /** Returns the work of one search, and of the blocks that were read since the last call, in bytes of records. */
+    long takeCost();
+
     @Override
     void close();
 }

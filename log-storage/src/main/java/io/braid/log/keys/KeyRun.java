@@ -7,7 +7,6 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.disk.SegmentStore;
 import io.braid.log.state.CachedIndex;
 import io.braid.log.state.CorruptStateException;
-import io.braid.log.state.GroupIndexCache;
 import io.braid.log.state.RunFiles;
 import io.braid.log.state.RunStore;
 import io.braid.log.state.StateBudget;
@@ -26,7 +25,7 @@ import org.apache.kafka.common.Uuid;
 
 /**
  * One open file of the index. Runs have no order, because the index is the union of their entries. Only the directory stays
- * on the heap; the fences of the groups are cached within the node's budget. Reference-counted and thread-safe, except for the
+ * on the heap; fences and blocks are cached within the node's budget. Reference-counted and thread-safe, except for the
  * fields that the maintenance lock of {@link KeyIndex} guards.
  *
  * <pre>
@@ -98,15 +97,16 @@ final class KeyRun {
     private final RunStore store;
     private final RangeReader file;
     private final CachedPages cachedPages;
-    private final GroupIndexCache cache;
+    private final StateBudget budget;
     private final AtomicReferenceArray<CachedIndex> groups;
+    private final AtomicReferenceArray<CachedIndex> cachedBlocks;
     private final AtomicInteger references = new AtomicInteger(1);
 
-    private KeyRun(RunStore store, long id, RangeReader file, GroupIndexCache cache, long endLsn) throws IOException {
+    private KeyRun(RunStore store, long id, RangeReader file, StateBudget budget, long endLsn) throws IOException {
         this.store = store;
         this.id = id;
         this.file = file;
-        this.cache = cache;
+        this.budget = budget;
         this.endLsn = endLsn;
         this.fileBytes = file.size();
         long position = fileBytes - FOOTER_BYTES;
@@ -129,6 +129,7 @@ final class KeyRun {
             samples.add(new Sample(new Uuid(summary.get(), summary.get()), (int) summary.get(), summary.get()));
         }
         this.groups = new AtomicReferenceArray<>(directory.size);
+        this.cachedBlocks = new AtomicReferenceArray<>(blocks);
         if (fileBytes <= SMALL_BYTES) {
             verify();
         }
@@ -138,7 +139,7 @@ final class KeyRun {
     /** Opens a run with one reference, which the caller must release. Blocks. */
     static KeyRun open(RunStore store, long id, RangeReader file, StateBudget budget, long endLsn) throws IOException {
         try {
-            return new KeyRun(store, id, file, budget.indexes(), endLsn);
+            return new KeyRun(store, id, file, budget, endLsn);
         } catch (IOException | RuntimeException e) {
             file.close();
             throw e;
@@ -185,12 +186,12 @@ final class KeyRun {
         }
     }
 
-    /** Returns the fences of a group, and caches them. */
+    /** Returns the fences of a group, and offers them to the cache. */
     Fences group(int group, Source source) throws IOException {
         CachedIndex cached = groups.get(group);
         if (cached == null) {
             cached = readGroup(group, source);
-            cache.add(groups, group, cached);
+            budget.indexes().offer(groups, group, cached);
         }
         cached.onUsed();
         return (Fences) cached;
@@ -203,11 +204,36 @@ final class KeyRun {
     /** Reads the fences of all groups into the cache. Blocks. */
     void cacheGroups() throws IOException {
         for (int group = 0; group < directory.size; group++) {
-            var unused = group(group, this::read);
+            if (groups.get(group) == null) {
+                Fences fences = readGroup(group, this::read);
+                fences.onUsed();
+                budget.indexes().add(groups, group, fences);
+            }
         }
     }
 
-    Block block(Fences group, int number, Source source) throws IOException {
+    /** Returns the memory that the caches cannot free. */
+    long heapBytes() {
+        return directory.heapBytes() + (long) Integer.BYTES * blocks;
+    }
+
+    /** Returns null unless a block is cached. */
+    Block cachedBlock(int number) {
+        CachedIndex cached = cachedBlocks.get(number);
+        if (cached != null) {
+            cached.onUsed();
+        }
+        return (Block) cached;
+    }
+
+    /** Reads a block, and offers it to the cache. */
+    Block readBlock(int number, Source source) throws IOException {
+        Block block = block(group(number / BLOCKS_PER_GROUP, source), number, source);
+        budget.blocks().offer(cachedBlocks, number, block);
+        return block;
+    }
+
+    private Block block(Fences group, int number, Source source) throws IOException {
         int fence = number % BLOCKS_PER_GROUP;
         byte[] stored = part(source, group.position(fence), group.length(fence));
         try {
@@ -270,7 +296,8 @@ final class KeyRun {
 
     void release() {
         if (references.decrementAndGet() == 0) {
-            cache.remove(groups);
+            budget.indexes().remove(groups);
+            budget.blocks().remove(cachedBlocks);
             cachedPages.close();
             try {
                 file.close();

@@ -246,6 +246,11 @@ final class KeyTail {
         return first;
     }
 
+    /** Returns false if no published entry has a topic. */
+    boolean hasTopic(Uuid topic) {
+        return topicNumbers.containsKey(topic);
+    }
+
     /** Returns the published entries that may have a topic and hash. */
     Chain chain(Uuid topic, long hash, boolean mayBlock) {
         return new Chain(

@@ -1,7 +1,10 @@
 package io.braid.log.keys;
 
 import io.braid.protocol.keys.KeyTerms;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.common.Uuid;
 
@@ -28,15 +31,17 @@ final class Names {
     static final int TERM_AT = TOPIC_BYTES + 1;
     static final int MAX_BYTES = TERM_AT + KeyTerms.MAX_BYTES;
 
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private Names() {}
 
     static byte[] of(Uuid topic, byte space, byte[] term) {
-        return ByteBuffer.allocate(TERM_AT + term.length)
-                .putLong(topic.getMostSignificantBits())
-                .putLong(topic.getLeastSignificantBits())
-                .put(space)
-                .put(term)
-                .array();
+        byte[] name = new byte[TERM_AT + term.length];
+        LONGS.set(name, 0, topic.getMostSignificantBits());
+        LONGS.set(name, Long.BYTES, topic.getLeastSignificantBits());
+        name[TOPIC_BYTES] = space;
+        System.arraycopy(term, 0, name, TERM_AT, term.length);
+        return name;
     }
 
     static byte[] headerTerm(ByteBuffer name, ByteBuffer value) {

@@ -345,7 +345,7 @@ final class OpenIndex {
         }
         long directories = 0;
         for (KeyRun run : runs) {
-            directories += run.directory.heapBytes();
+            directories += run.heapBytes();
         }
         account.report(unflushed + directories, unflushed, tails.size() > 1, false);
     }

@@ -4,6 +4,7 @@ import io.braid.log.disk.SegmentDeletedException;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.agrona.collections.IntArrayList;
 
 /** Searches a {@link KeyRun}. Each step reads at most one block. Owned by one thread. */
@@ -11,14 +12,18 @@ final class RunLookup implements AutoCloseable {
     /** Identifies a block among all runs. */
     record BlockId(KeyRun run, int number) {}
 
+    /** The work of reading a block, in bytes of records. */
+    private static final int BLOCK_COST = 4 << 10;
+
     final KeyRun run;
     private final KeyRun.Source source;
 
-    /** Shared by the runs of one lookup. Cursors hold no blocks, so that their number does not determine the memory. */
+    /** The blocks that one lookup has read, which the node's cache may have rejected. Cursors hold no blocks, so that their number does not determine the memory. */
     private final Map<BlockId, Block> cache;
 
     private Block recent;
     private int recentNumber = -1;
+    private int cost;
 
     RunLookup(KeyRun run, Map<BlockId, Block> cache, boolean mayBlock) throws SegmentDeletedException {
         run.retain();
@@ -27,24 +32,57 @@ final class RunLookup implements AutoCloseable {
         this.source = mayBlock ? run::read : run::readCached;
     }
 
-    /** @param hash the {@link KeyHash#wide} hash of the name */
-    boolean mayContain(byte[] name, long hash) throws IOException {
-        int group = run.directory.ceiling(name, 0, 0);
-        return group < run.directory.size && run.group(group, source).mayContain(hash);
+    /** Returns and resets the work of the blocks that were read. */
+    int takeCost() {
+        int taken = cost;
+        cost = 0;
+        return taken;
+    }
+
+    /**
+     * Returns a cursor at the first entry that is not below the given one. Consecutive keys share blocks, so the search starts with the last block.
+     *
+     * @param hash returns the {@link KeyHash#wide} hash of the name, and is null to skip the filter
+     * @return null if the filter lacks the name
+     */
+    private Cursor seek(byte[] name, LongSupplier hash, int partition, long offset) throws IOException {
+        int row = recent == null ? 0 : recent.ceiling(name, partition, offset);
+        if (row > 0 && row < recent.size) {
+            return new Cursor(recentNumber, row);
+        }
+        Fences groups = run.directory;
+        int group = hash == null ? groups.ceiling(name, partition, offset) : groups.ceiling(name, 0, 0);
+        if (hash != null) {
+            if (group == groups.size || !run.group(group, source).mayContain(hash.getAsLong())) {
+                return null;
+            }
+            group = groups.isBelow(group, name, partition, offset) ? groups.ceiling(name, partition, offset) : group;
+        }
+        if (group == groups.size) {
+            return new Cursor(run.blocks, 0);
+        }
+        int number = group * KeyRun.BLOCKS_PER_GROUP + run.group(group, source).ceiling(name, partition, offset);
+        return new Cursor(number, block(number).ceiling(name, partition, offset));
     }
 
     private Block block(int number) throws IOException {
         if (number != recentNumber) {
-            BlockId id = new BlockId(run, number);
-            Block block = cache.get(id);
-            if (block == null) {
-                block = run.block(run.group(number / KeyRun.BLOCKS_PER_GROUP, source), number, source);
-                cache.put(id, block);
-            }
-            recent = block;
+            Block block = run.cachedBlock(number);
+            recent = block != null ? block : read(number);
             recentNumber = number;
         }
         return recent;
+    }
+
+    private Block read(int number) throws IOException {
+        BlockId id = new BlockId(run, number);
+        Block block = cache.get(id);
+        if (block == null) {
+            block = run.readBlock(number, source);
+            cache.put(id, block);
+            cost += BLOCK_COST;
+        }
+        return block;
     }
 
     /** A position in the run, which may be before its first entry or after its last. */
@@ -52,16 +90,9 @@ final class RunLookup implements AutoCloseable {
         private int number;
         private int row;
 
-        /** Starts at the first entry that is not below the given one. */
-        Cursor(byte[] name, int partition, long offset) throws IOException {
-            int group = run.directory.ceiling(name, partition, offset);
-            if (group == run.directory.size) {
-                number = run.blocks;
-            } else {
-                number = group * KeyRun.BLOCKS_PER_GROUP
-                        + run.group(group, source).ceiling(name, partition, offset);
-                row = block(number).ceiling(name, partition, offset);
-            }
+        Cursor(int number, int row) {
+            this.number = number;
+            this.row = row;
         }
 
         void forward() throws IOException {
@@ -83,34 +114,34 @@ final class RunLookup implements AutoCloseable {
         }
     }
 
-    void addPartitions(byte[] name, IntArrayList into) throws IOException {
-        for (Cursor at = new Cursor(name, 0, 0);
-                at.current() != null && at.current().hasName(at.row, name); ) {
+    void addPartitions(byte[] name, LongSupplier hash, IntArrayList into) throws IOException {
+        Cursor at = seek(name, hash, 0, 0);
+        while (at != null && at.current() != null && at.current().hasName(at.row, name)) {
             int partition = at.current().partition(at.row);
             into.addInt(partition);
-            at = new Cursor(name, partition, Long.MAX_VALUE);
+            at = seek(name, null, partition, Long.MAX_VALUE);
         }
     }
 
     /** Returns the first name that is not below a given one, or null. */
     byte[] ceiling(byte[] from) throws IOException {
-        Cursor at = new Cursor(from, 0, 0);
+        Cursor at = seek(from, null, 0, 0);
         Block block = at.current();
         return block == null ? null : Arrays.copyOfRange(block.bytes, block.nameAt(at.row), block.nameEnd(at.row));
     }
 
     /** Returns the candidates at and above a bound, or else those below it. Reads nothing before the first step. */
-    Candidates candidates(byte[] name, long hash, int partition, long bound, boolean ascending) {
+    Candidates candidates(byte[] name, LongSupplier hash, int partition, long bound, boolean ascending) {
         return new Candidates() {
             private Cursor at;
 
             @Override
             public long next() throws IOException {
                 boolean first = at == null;
-                if (first && !mayContain(name, hash)) {
+                at = first ? seek(name, hash, partition, bound) : at;
+                if (at == null) {
                     return KeyLookup.END;
                 }
-                at = first ? new Cursor(name, partition, bound) : at;
                 if (!ascending) {
                     at.backward();
                 } else if (!first) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.LongAdder;
  * and asks it whether to flush or evict. Thread-safe.
  *
  * <p>Unflushed changes may use a quarter of the budget, which also limits the replay after a crash. The indexes of runs
- * may use another quarter. Cached rows get whatever is left.
+ * may use another quarter, and the blocks of key indexes an eighth. Cached rows get whatever is left.
  *
  * <p>When unflushed changes exceed three quarters of the state budget, each shard that holds more than its part of the
  * last quarter flushes. Until then, its appends wait for up to 10 s, and as a follower it drops fetched entries but
@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class StateBudget {
     private static final int UNFLUSHED_SHARE = 4;
     private static final int INDEX_SHARE = 4;
+    private static final int BLOCK_SHARE = 8;
 
     /** Eviction frees this fraction of the budget beyond the excess, so that it does not run on every append. */
     private static final int HEADROOM_SHARE = 256;
@@ -30,6 +31,7 @@ public final class StateBudget {
 
     private final List<Account> accounts = new CopyOnWriteArrayList<>();
     private final GroupIndexCache indexes = new GroupIndexCache(() -> limitBytes() / INDEX_SHARE);
+    private final GroupIndexCache blocks = new GroupIndexCache(() -> limitBytes() / BLOCK_SHARE);
     private final AtomicLong held = new AtomicLong();
     private final AtomicLong unflushed = new AtomicLong();
     private final AtomicLong beingFlushed = new AtomicLong();
@@ -49,7 +51,7 @@ public final class StateBudget {
     }
 
     public long usedBytes() {
-        return held.get() + indexes.bytes();
+        return held.get() + indexes.bytes() + blocks.bytes();
     }
 
     /** Returns the part of {@link #usedBytes} that only a flush can free. */
@@ -73,6 +75,11 @@ public final class StateBudget {
 
     public GroupIndexCache indexes() {
         return indexes;
+    }
+
+    /** Returns the cache of the decoded blocks of key indexes. */
+    public GroupIndexCache blocks() {
+        return blocks;
     }
 
     public Account open() {

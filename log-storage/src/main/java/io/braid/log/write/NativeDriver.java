@@ -104,7 +104,9 @@ public final class NativeDriver implements DiskDriver {
     private static final class NoWaitReads implements CachedPages {
         private static final int RWF_NOWAIT = 8;
         private static final int IOVEC_BYTES = 2 * Long.BYTES;
-        private static final int MAX_READ_BYTES = 4 << 10;
+
+        /** Covers the fences of a key index, and a block with its largest record. */
+        private static final int MAX_READ_BYTES = 40 << 10;
 
         /** Null if the system lacks the call. */
         private static final NewerLibC LIB_C =

@@ -43,6 +43,9 @@ class FencesTest {
                         .filter(order -> order < 0 || (order == 0 && offset > 5))
                         .count();
                 assertThat((long) fences.ceiling(sought, 0, offset)).isEqualTo(below);
+                for (int fence = 0; fence < names.size(); fence++) {
+                    assertThat(fences.isBelow(fence, sought, 0, offset)).isEqualTo(fence < below);
+                }
             }
         }
     }

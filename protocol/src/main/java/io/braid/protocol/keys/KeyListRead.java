@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /** Merges the leaders' keys into a page, over one or more rounds. A pure core, used by one thread. */
@@ -79,23 +79,27 @@ final class KeyListRead extends LeaderRounds<KeyList> {
                     "the position belongs to topic id " + query.after().get().topicId() + ", but topic " + query.topic()
                             + " has id " + last.topicId() + "; list the keys again without the position"));
         }
-        NavigableMap<byte[], ListedKey> found = new TreeMap<>(Arrays::compareUnsigned);
+        List<ListedKey> found = List.of();
         byte[] end = null;
         for (ReadKeysResponse response : responses) {
             if (response.listed().isEmpty()) {
                 return unsupported(response, "listing keys");
             }
             Listed listed = response.listed().get();
-            listed.keys().forEach(one -> found.merge(KeyTerms.of(one.key()), one, KeyListRead::newer));
+            found = found.isEmpty() ? listed.keys() : union(found, listed.keys());
             partial |= listed.partial();
             if (listed.next().isPresent()
                     && (end == null || Arrays.compareUnsigned(listed.next().get(), end) < 0)) {
                 end = listed.next().get();
             }
         }
-        // Another leader may have any key from the end on.
-        for (ListedKey one : (end == null ? found : found.headMap(end, false)).values()) {
+
+        for (ListedKey one : found) {
+            if (end != null && Arrays.compareUnsigned(KeyTerms.of(one.key()), end) >= 0) {
+                break; // Another leader may have any key from the end on.
+            }
             if (one.latest().value() != null && !add(one)) {
+                from = KeyTerms.after(keys.get(keys.size() - 1).key());
                 return new Done();
             }
         }
@@ -104,6 +108,13 @@ final class KeyListRead extends LeaderRounds<KeyList> {
         return end == null || keys.size() == query.limit() || bytes >= query.maxBytes()
                 ? new Done()
                 : new Ask(last.leaders());
+    }
+
+    private static List<ListedKey> union(List<ListedKey> some, List<ListedKey> others) {
+        Map<byte[], ListedKey> all = new TreeMap<>(Arrays::compareUnsigned);
+        Stream.concat(some.stream(), others.stream())
+                .forEach(one -> all.merge(KeyTerms.of(one.key()), one, KeyListRead::newer));
+        return List.copyOf(all.values());
     }
 
     private static ListedKey newer(ListedKey one, ListedKey other) {
@@ -123,7 +134,6 @@ final class KeyListRead extends LeaderRounds<KeyList> {
         }
         keys.add(one);
         bytes += size;
-        from = KeyTerms.after(one.key());
         return true;
     }
 

@@ -32,6 +32,8 @@ public record KeyRecord(
         byte[] key) {
     private static final int HAS_VALUE = 1;
     private static final int HAS_KEY = 2;
+    private static final byte[] EMPTY_VALUE = {};
+    private static final byte[] NO_HEADERS = {0};
 
     /** The bytes that each record counts toward a limit in addition to its size, for its objects on the heap. */
     public static final int OVERHEAD_BYTES = 96;
@@ -59,8 +61,8 @@ public record KeyRecord(
                 timestampMs,
                 logAppendTime,
                 sizeInBytes,
-                value == null ? null : new byte[0],
-                new byte[1],
+                value == null ? null : EMPTY_VALUE,
+                NO_HEADERS,
                 null);
     }
 

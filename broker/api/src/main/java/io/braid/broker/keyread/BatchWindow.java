@@ -1,6 +1,7 @@
 package io.braid.broker.keyread;
 
 import io.braid.protocol.keys.KeyRecord;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -10,8 +11,8 @@ import java.util.List;
  * @param matches in the order of their offsets
  */
 record BatchWindow(long from, long to, List<Match> matches) {
-    /** @param key an array of {@link RequestKeys} */
-    @SuppressWarnings("ArrayRecordComponent") // keys are compared by identity
+
+    @SuppressWarnings("ArrayRecordComponent") // nobody compares matches
     record Match(byte[] key, KeyRecord record) {}
 
     static BatchWindow empty(long from, long to) {
@@ -23,7 +24,6 @@ record BatchWindow(long from, long to, List<Match> matches) {
     }
 
     /** Returns the record at an offset if it has the key, or else null. */
-    @SuppressWarnings("ReferenceEquality")
     KeyRecord find(long offset, byte[] key) {
         int low = 0;
         int high = matches.size() - 1;
@@ -31,7 +31,7 @@ record BatchWindow(long from, long to, List<Match> matches) {
             int middle = (low + high) >>> 1;
             Match match = matches.get(middle);
             if (match.record().offset() == offset) {
-                return match.key() == key ? match.record() : null;
+                return Arrays.equals(match.key(), key) ? match.record() : null;
             } else if (match.record().offset() < offset) {
                 low = middle + 1;
             } else {

@@ -43,13 +43,11 @@ final class KeyListing {
                 advance();
                 partial |= shard.mayLackKeys();
                 lookup = shard.lookup();
-                work.spend(ReadWork.LOOKUP_BYTES);
             }
             while (head != null && (Arrays.compareUnsigned(head, from) < 0 || key == null || shard.isErased(key))) {
                 work.checkSlice();
                 partial |= key == null;
                 advance();
-                work.spend(ReadWork.LOOKUP_BYTES);
             }
             return head;
         }
@@ -58,6 +56,7 @@ final class KeyListing {
             byte[] term = keys.next();
             key = term == null ? null : shard.lookup().keyOf(term);
             head = term;
+            work.spend(shard.lookup().takeCost());
         }
     }
 

@@ -12,13 +12,15 @@ import java.util.function.IntUnaryOperator;
 
 /** Merges the histories of one key in this broker's partitions, within a request's limits. Used by one thread at a time. */
 final class KeyMerge {
+    private static final int USUAL_RECORDS = 10;
+
     private final List<PartitionHistory> histories;
     private final ReadKeysRequest request;
     private final TopicTraits topic;
     private final ReadWork work;
     private final long maxBytes;
     private final boolean first;
-    private final List<KeyRecord> records = new ArrayList<>();
+    private final List<KeyRecord> records;
     private long bytes;
     private boolean merged;
 
@@ -36,6 +38,7 @@ final class KeyMerge {
         this.work = work;
         this.maxBytes = maxBytes;
         this.first = first;
+        this.records = new ArrayList<>(Math.min(request.maxRecords(), USUAL_RECORDS));
     }
 
     /** Collects the records. */
@@ -55,9 +58,8 @@ final class KeyMerge {
                 merged = records.size() == request.maxRecords() || bytes >= maxBytes || work.isExhausted();
             }
         }
-        // Looking ahead usually spares the client a request for an empty page. For the latest records of many keys, it
-        // would
-        // read a second block per key, and nobody requests that page.
+        // Looking ahead usually spares the client a request for an empty page. For the latest records of many keys,
+        // it would read a second block per key, and nobody requests that page.
         if (!(request.backward() && request.keys().size() != 1 && records.size() == request.maxRecords())) {
             for (PartitionHistory history : histories) {
                 var unused = history.records().hasCandidate();
@@ -90,6 +92,30 @@ final class KeyMerge {
         return best;
     }
 
+    /** Most keys have one partition, which needs no tree. */
+    private Map<Integer, Long> positions(Map<Integer, Long> ends) throws IOException {
+        if (ends.isEmpty() && histories.size() == 1) {
+            return Map.of(
+                    histories.get(0).partition(), histories.get(0).records().position());
+        }
+        Map<Integer, Long> next = new TreeMap<>(ends);
+        for (PartitionHistory history : histories) {
+            next.put(history.partition(), history.records().position());
+        }
+        return next;
+    }
+
+    private Map<Integer, Integer> epochs(Map<Integer, Long> positions, IntUnaryOperator epochOf) {
+        if (positions.size() == 1 && histories.size() == 1) {
+            return Map.of(
+                    histories.get(0).partition(),
+                    epochOf.applyAsInt(histories.get(0).partition()));
+        }
+        Map<Integer, Integer> epochs = new TreeMap<>();
+        positions.keySet().forEach(partition -> epochs.put(partition, epochOf.applyAsInt(partition)));
+        return epochs;
+    }
+
     long bytes() {
         return bytes;
     }
@@ -114,7 +140,7 @@ final class KeyMerge {
             boolean partial,
             IntUnaryOperator epochOf)
             throws IOException {
-        Map<Integer, Long> next = new TreeMap<>(ends);
+        Map<Integer, Long> next = positions(ends);
         boolean more = false;
         boolean pending = false;
         boolean overtaken = overtakenElsewhere;
@@ -127,7 +153,7 @@ final class KeyMerge {
         long lastOffset = withoutHistory;
         long lastTimestampMs = -1;
         for (PartitionHistory history : histories) {
-            next.put(history.partition(), history.records().position());
+
             more |= !history.records().hasEnded();
             pending |= history.isPending();
             overtaken |= history.isOvertaken();
@@ -143,12 +169,10 @@ final class KeyMerge {
                 defined = false;
             }
         }
-        Map<Integer, Integer> epochs = new TreeMap<>();
-        next.keySet().forEach(partition -> epochs.put(partition, epochOf.applyAsInt(partition)));
         return new Result(
                 records,
                 next,
-                epochs,
+                epochs(next, epochOf),
                 more,
                 pending,
                 overtaken,

@@ -70,6 +70,10 @@ final class PartitionRead extends ResolvedPartition {
         }
     }
 
+    void cache(Shards.Snapshots snapshots) {
+        snapshots.cache(topicId(), storedAs());
+    }
+
     /** Rejects a partition whose latest records may be elsewhere. */
     void requireReadable() {
         if (!snapshot.settled()) {

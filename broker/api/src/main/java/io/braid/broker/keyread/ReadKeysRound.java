@@ -166,7 +166,7 @@ final class ReadKeysRound {
     private void list() throws IOException {
         openShards();
         search.select(listing.candidates());
-        run(this::discover);
+        run(plan.isWide() ? this::discover : this::read);
     }
 
     private void discover() throws IOException {
@@ -261,10 +261,7 @@ final class ReadKeysRound {
 
     private void respond(List<Result> results) {
         TopicImage topic = plan.topic();
-        long bytes = 0;
-        for (Result result : results) {
-            bytes += countTraffic(topic, result.records());
-        }
+        long bytes = countTraffic(topic, results);
         memory.hold(search.heldBytes());
         quota.charge(bytes);
         KeyPlacement placement = plan.placement();
@@ -286,18 +283,28 @@ final class ReadKeysRound {
     }
 
     /** Reports consecutive records of a partition together, and returns the size of all. */
-    private long countTraffic(TopicImage topic, List<KeyRecord> records) {
+    private long countTraffic(TopicImage topic, List<Result> results) {
         long total = 0;
-        for (int at = 0; at < records.size(); ) {
-            int partition = records.get(at).partition();
-            long bytes = 0;
-            for (; at < records.size() && records.get(at).partition() == partition; at++) {
-                bytes += records.get(at).sizeInBytes();
+        long reported = 0;
+        int partition = -1;
+        for (Result result : results) {
+            for (KeyRecord record : result.records()) {
+                if (record.partition() != partition) {
+                    report(topic, partition, total - reported);
+                    reported = total;
+                    partition = record.partition();
+                }
+                total += record.sizeInBytes();
             }
-            service.traffic().fetched(topic.id(), partition, topic.shardOf(partition), bytes);
-            total += bytes;
         }
+        report(topic, partition, total - reported);
         return total;
+    }
+
+    private void report(TopicImage topic, int partition, long bytes) {
+        if (bytes > 0) {
+            service.traffic().fetched(topic.id(), partition, topic.shardOf(partition), bytes);
+        }
     }
 
     private void run(Step step) {

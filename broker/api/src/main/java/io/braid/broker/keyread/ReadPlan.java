@@ -32,6 +32,9 @@ record ReadPlan(
     /** A snapshot of this many partitions is cheaper than a second visit to the shards. */
     private static final int NARROW_PARTITIONS = Cursor.NARROW_PARTITIONS;
 
+    private static final List<Integer> NUMBERS =
+            IntStream.range(0, NARROW_PARTITIONS).boxed().toList();
+
     boolean isWide() {
         return partitions.isEmpty();
     }
@@ -103,12 +106,14 @@ record ReadPlan(
         }
 
         private static List<Integer> partitions(KeyPlacement placement, ReadKeysRequest request) {
-            if (request.keys().isEmpty()) {
+            if (request.isProbe()) {
                 return List.of();
             }
-            int first = onlyPartition(placement, request, request.keys().get(0));
+            int first = request.keys().isEmpty()
+                    ? -1
+                    : onlyPartition(placement, request, request.keys().get(0));
             if (first >= 0) {
-                return request.keys().size() == 1
+                return request.keys().size() == 1 || placement.partitionCount() == 1
                         ? List.of(first)
                         : request.keys().stream()
                                 .map(key -> onlyPartition(placement, request, key))
@@ -117,7 +122,7 @@ record ReadPlan(
             }
             return placement.partitionCount() > NARROW_PARTITIONS
                     ? List.of()
-                    : IntStream.range(0, placement.partitionCount()).boxed().toList();
+                    : NUMBERS.subList(0, placement.partitionCount());
         }
 
         @SuppressWarnings("ReferenceEquality") // a comparison of the contents costs as much as the digest

@@ -143,7 +143,7 @@ final class RecordWalk {
         long first = opened.next();
         offsets = opened;
         lookup = partition.lookup();
-        batches.work().spend(ReadWork.LOOKUP_BYTES);
+        batches.work().spend(lookup.takeCost());
         return first;
     }
 

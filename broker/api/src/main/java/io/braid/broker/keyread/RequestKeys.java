@@ -8,23 +8,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Recognizes the keys of a request in a batch. Equal keys are represented by one array. Used by one thread at a time. */
+/** Recognizes the keys of a request in a batch.  Used by one thread at a time. */
 final class RequestKeys {
     private final List<byte[]> keys;
 
-    /** Empty for a single key. Buffers are comparable, so keys with the same hash code remain cheap. */
-    private final Map<ByteBuffer, byte[]> byContent = new HashMap<>();
+    /** Null until a batch is read. Buffers are comparable, so keys with the same hash code remain cheap. */
+    private Map<ByteBuffer, byte[]> byContent;
 
-    private final ByteBuffer scratch;
+    private ByteBuffer scratch;
 
     RequestKeys(List<byte[]> keys) {
         this.keys = keys;
+    }
+
+    private void index() {
+        byContent = new HashMap<>();
         int longest = 0;
         for (byte[] key : keys) {
             longest = Math.max(longest, key.length);
-            if (!isSingle()) {
-                byContent.putIfAbsent(ByteBuffer.wrap(key), key);
-            }
+            byContent.put(ByteBuffer.wrap(key), key);
         }
         scratch = ByteBuffer.allocate(longest);
     }
@@ -33,13 +35,15 @@ final class RequestKeys {
         return keys.size() == 1;
     }
 
-    /** Returns the array that represents the key at an index of the request. */
     byte[] get(int index) {
-        return isSingle() ? keys.get(0) : byContent.get(ByteBuffer.wrap(keys.get(index)));
+        return keys.get(index);
     }
 
-    /** Returns the array that represents the current record's key, which has then been read, or else null. */
+    /** Returns the current record's key, which has then been read, or null if the request lacks it. */
     byte[] match(RecordStream records) throws IOException {
+        if (byContent == null) {
+            index();
+        }
         int length = records.readVarint();
         if (length < 0 || length > scratch.capacity() || (isSingle() && length < scratch.capacity())) {
             return null;

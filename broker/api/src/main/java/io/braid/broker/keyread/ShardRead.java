@@ -6,6 +6,7 @@ import io.braid.broker.shard.Shards;
 import io.braid.image.TopicImage;
 import io.braid.log.keys.KeyIndexView;
 import io.braid.log.keys.KeyLookup;
+import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyReadException;
 import java.io.IOException;
@@ -29,6 +30,7 @@ final class ShardRead {
     private KeyIndexView index;
 
     private ErasureIndex erasures;
+    private boolean hasErasures;
     private int capturedPartitions;
     private KeyLookup lookup;
     private boolean lookupMayBlock;
@@ -74,9 +76,14 @@ final class ShardRead {
         boolean mayHaveMisplaced = placement.hasHomes() && !placement.isHomeComplete();
         if (shard.isSettledLeader() && (!mayHaveMisplaced || shard.hasCommittedBefore(topic.id(), placement))) {
             partitions.forEach(partition -> partition.capture(shard, cold));
+            if (!cold.isEmpty() && partitions.size() <= Cursor.NARROW_PARTITIONS) {
+                partitions.forEach(
+                        partition -> partition.cache(shard)); // The next reads then stay on their event loop.
+            }
             capturedPartitions = partitions.size();
             index = shard.keyIndex();
             erasures = shard.erasures();
+            hasErasures = erasures.topicIds().contains(topic.id());
         }
     }
 
@@ -92,7 +99,9 @@ final class ShardRead {
                     "the leader of shard " + shardId + ", which has a part of topic " + topic.name()
                             + ", is not ready");
         }
-        partitions.subList(0, capturedPartitions).forEach(PartitionRead::requireReadable);
+        for (int i = 0; i < capturedPartitions; i++) {
+            partitions.get(i).requireReadable();
+        }
         var unused = lookup();
     }
 
@@ -118,7 +127,7 @@ final class ShardRead {
                 found.add(partition);
             }
         }
-        work.spend(ReadWork.LOOKUP_BYTES);
+        work.spend(lookup.takeCost());
     }
 
     /** Returns whether a listing may omit keys of this shard. */
@@ -128,7 +137,7 @@ final class ShardRead {
 
     /** Returns whether an unfinished erasure covers all candidates of a key in this shard. */
     boolean isErased(byte[] key) throws IOException {
-        if (!erasures.topicIds().contains(topic.id())) {
+        if (!hasErasures) {
             return false;
         }
         work.spend(ReadWork.LOOKUP_BYTES);

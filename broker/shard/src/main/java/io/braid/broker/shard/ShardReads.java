@@ -11,6 +11,7 @@ import io.braid.log.read.ReadableRecords;
 import io.braid.log.read.TopicRanges;
 import io.braid.log.table.AbortedRanges;
 import io.braid.log.table.PartitionTable;
+import io.braid.log.table.RowPrefetch;
 import io.braid.log.table.TableSnapshot;
 import io.braid.protocol.keys.KeyPlacement;
 import java.lang.ref.WeakReference;
@@ -249,6 +250,15 @@ final class ShardReads extends ShardComponent implements Shards.Snapshots, Shard
         } else {
             receiver.accept(PartitionSnapshot.failed(Errors.NOT_LEADER_OR_FOLLOWER, -1));
         }
+    }
+
+    @Override
+    public void cache(Uuid topicId, int storedAs) {
+        long msb = topicId.getMostSignificantBits();
+        long lsb = topicId.getLeastSignificantBits();
+        // A message, because a thread that runs in the shard's place must leave no work behind.
+        host.submit(nowMs ->
+                host.afterLoading(rows -> rows.add(msb, lsb, storedAs, RowPrefetch.NO_PRODUCER), laterMs -> {}, nowMs));
     }
 
     private void lookUp(

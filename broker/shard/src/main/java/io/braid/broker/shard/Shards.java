@@ -636,6 +636,9 @@ public final class Shards implements ShardAccess, AutoCloseable {
         /** Returns the LSN below which all records are in the object store, or -1 if the shard is not archived. */
         long archivedLsn();
 
+        /** Starts to load a partition into the cache, which {@link #take} never does. */
+        default void cache(Uuid topicId, int storedAs) {}
+
         /**
          * Passes the state of a partition, or an error, to a receiver. If the partition is not cached, that happens
          * later, in {@link ColdPartitions#load}.

@@ -12,6 +12,8 @@ import java.util.function.ToLongFunction;
 
 /** The query parameters of a URL. Immutable. */
 public final class Query {
+    private static final Query EMPTY = new Query(Map.of());
+
     private final Map<String, String> values;
 
     private Query(Map<String, String> values) {
@@ -25,6 +27,9 @@ public final class Query {
 
     /** Like the other overload, but keeps the {@link #bytes} of the parameters in {@code binary}. */
     static Query parse(String text, Set<String> known, Set<String> binary) {
+        if (text.isEmpty()) {
+            return EMPTY;
+        }
         Map<String, String> values = new LinkedHashMap<>();
         UrlDecoding.query(text, binary, (name, given) -> {
             if (!known.contains(name)) {

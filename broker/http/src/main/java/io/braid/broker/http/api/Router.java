@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
 
 /** Finds the route of a request. Immutable. */
 public final class Router {
+    private static final int USUAL_SEGMENTS = 8;
+
     /** The routes by their number of path segments. */
     private final Map<Integer, List<Template>> templates;
 
@@ -52,11 +54,11 @@ public final class Router {
                 others.add(template.route.method());
             }
         }
-        String[] segments = path.split("/", -1);
-        for (Template template : templates.getOrDefault(segments.length, List.of())) {
-            if (template.matches(segments)) {
+        int[] starts = starts(path);
+        for (Template template : templates.getOrDefault(starts.length - 1, List.of())) {
+            if (template.matches(path, starts)) {
                 if (template.serves(method)) {
-                    return new Match(template.route, template.variables(segments));
+                    return new Match(template.route, template.variables(path, starts));
                 }
                 others.add(template.route.method());
             }
@@ -77,6 +79,18 @@ public final class Router {
         }
         throw new HttpError(HttpResponseStatus.METHOD_NOT_ALLOWED, "METHOD_NOT_ALLOWED", message)
                 .with("allow", String.join(", ", methods));
+    }
+
+    /** Returns the start of each segment, and the start that a further one would have. Only variables are copied. */
+    private static int[] starts(String path) {
+        int[] starts = new int[USUAL_SEGMENTS + 2];
+        int count = 1;
+        for (int at = path.indexOf('/'); at >= 0; at = path.indexOf('/', at + 1)) {
+            starts = count + 1 < starts.length ? starts : Arrays.copyOf(starts, 2 * starts.length);
+            starts[count++] = at + 1;
+        }
+        starts[count] = path.length() + 1;
+        return Arrays.copyOf(starts, count + 1);
     }
 
     private static final class Template {
@@ -107,24 +121,28 @@ public final class Router {
                     || (method.equals("HEAD") && route.method().equals("GET"));
         }
 
-        boolean matches(String[] given) {
-            for (int i = given.length - 1; i >= 0; i--) { // templates differ mostly at their end
-                if (names[i] == null ? !segments[i].equals(given[i]) : given[i].isEmpty()) {
+        boolean matches(String path, int[] starts) {
+            for (int i = segments.length - 1; i >= 0; i--) { // templates differ mostly at their end
+                int length = starts[i + 1] - 1 - starts[i];
+                if (names[i] == null
+                        ? length != segments[i].length() || !path.startsWith(segments[i], starts[i])
+                        : length == 0) {
                     return false;
                 }
             }
             return true;
         }
 
-        Map<String, String> variables(String[] given) {
-            Map<String, String> variables = new HashMap<>();
+        Map<String, String> variables(String path, int[] starts) {
+            Map<String, String> variables = new HashMap<>(4);
             for (int i = 0; i < names.length; i++) {
                 if (names[i] != null) {
+                    String given = path.substring(starts[i], starts[i + 1] - 1);
                     variables.put(
                             names[i],
                             names[i].equals(Call.KEY) || names[i].equals(Call.VALUE)
-                                    ? UrlDecoding.pathBytes(given[i])
-                                    : UrlDecoding.pathSegment(given[i]));
+                                    ? UrlDecoding.pathBytes(given)
+                                    : UrlDecoding.pathSegment(given));
                 }
             }
             return variables;
