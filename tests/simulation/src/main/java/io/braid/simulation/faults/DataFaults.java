@@ -250,6 +250,25 @@ public final class DataFaults extends Actor implements Workload {
         replicas.forEach(Machine::start);
     }
 
+    /** Cuts the power of a shard's replicas. Each loses its checkpoints, and another segment with its index. */
+    public void loseUncoveredSegmentOfEachReplica(ShardImage shard) throws Exception {
+        List<Machine> replicas = shard.replicas().stream().map(cluster::machine).toList();
+        for (Machine machine : replicas) {
+            machine.host.resetConnections(1);
+            machine.losePower();
+            machine.kill();
+        }
+        for (int i = 0; i < replicas.size(); i++) {
+            Path log = firstSegment(replicas.get(i), shard).getParent();
+            List<Path> files = DiskFaults.find(log, ".*\\.log");
+            Path file = files.get(i == 0 ? files.size() - 1 : 0);
+            new LogFiles(log).removeCheckpointsAbove(0);
+            Files.deleteIfExists(LogFiles.index(file));
+            deleteSegment(replicas.get(i), log, file);
+        }
+        replicas.forEach(Machine::start);
+    }
+
     /** Makes a follower copy the log that its leader has written to a mount point, while the unmounted volume has a corrupt one. */
     public void copyFromMountPoint(ShardImage shard) throws Exception {
         Machine leader = cluster.machine(shard.leader());

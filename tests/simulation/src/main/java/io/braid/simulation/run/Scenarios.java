@@ -152,6 +152,18 @@ public final class Scenarios {
                     },
                     cluster -> Probes.skip("io.braid.log.LogRepairs.rebuildSegments", Optional.empty())),
             new Scenario(
+                    "each-replica-lacks-a-segment-after-a-power-failure",
+                    1,
+                    "none",
+                    "",
+                    script -> {
+                        // A log merges only below a checkpoint, and these logs will have none.
+                        Probes.skip("io.braid.log.merge.Merger.next", Optional.empty());
+                        script.pause(15_000);
+                        new DataFaults(script.cluster()).loseUncoveredSegmentOfEachReplica(script.shard());
+                    },
+                    cluster -> Probes.skip("io.braid.log.LogRepairs.rebuildGap", Optional.empty())),
+            new Scenario(
                     "copy-from-a-mount-point",
                     1,
                     "none",
