@@ -9,6 +9,7 @@ import io.braid.log.files.LogContext;
 import io.braid.log.keys.KeyIndex;
 import io.braid.log.merge.CompactionView;
 import io.braid.log.merge.MergeBudget;
+import io.braid.log.read.PartitionViews;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +23,11 @@ record ErasureAccess(
     @Override
     public CompactionView view() {
         return parts.view();
+    }
+
+    @Override
+    public PartitionViews partitions() {
+        return parts.log().views().partitions();
     }
 
     @Override

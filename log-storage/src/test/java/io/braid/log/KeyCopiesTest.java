@@ -413,7 +413,11 @@ class KeyCopiesTest extends CompactedLog {
             }
         };
         try (TableReader table = log.log.tableSnapshot().reader()) {
-            return log.log.keyIndex().purge(new ErasedData(pass, records, policy, table), CompactionBudget.UNLIMITED);
+            return log.log
+                    .keyIndex()
+                    .purge(
+                            new ErasedData(pass, records, policy, table, log.log.views(), log.log.nextLsn()),
+                            CompactionBudget.UNLIMITED);
         }
     }
 
@@ -453,6 +457,25 @@ class KeyCopiesTest extends CompactedLog {
 
         assertThat(filesHave("<erased>")).isFalse();
         assertThat(offsets(kept)).containsExactly(1L);
+    }
+
+    @Test
+    void anErasureAsksTheLogAboutHugeKeysAndLeavesNoGap() throws IOException {
+        String erased = "<erased>" + "e".repeat(40_000);
+        String kept = "k".repeat(40_000);
+        write(List.of(erased, kept), "v");
+        write(List.of(erased), "v");
+        write(List.of("last"), "v");
+        settle();
+        compact(); // The log then lacks offset 0, as it does after the erasure's rewrite.
+
+        assertThat(purge(erased, 2, false)).isTrue();
+
+        assertThat(offsets(erased)).containsExactly(2L);
+        assertThat(offsets(kept)).containsExactly(1L);
+        assertThat(log.log.keyIndex().status().entries())
+                .as("no build has added entries")
+                .isEqualTo(3);
     }
 
     private void write(SimpleRecord... records) {

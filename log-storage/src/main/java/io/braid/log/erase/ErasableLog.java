@@ -4,6 +4,7 @@ import io.braid.log.archive.LogArchive;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.disk.IoTask;
 import io.braid.log.merge.CompactionView;
+import io.braid.log.read.PartitionViews;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.util.List;
@@ -12,6 +13,9 @@ import java.util.Optional;
 /** The operations that erasure needs from a log. Called on the shard thread unless a method says "any thread". */
 public interface ErasableLog {
     CompactionView view();
+
+    /** Returns the records as of {@link #view}. */
+    PartitionViews partitions();
 
     LogArchive archive();
 

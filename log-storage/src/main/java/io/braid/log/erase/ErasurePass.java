@@ -3,6 +3,7 @@ package io.braid.log.erase;
 import io.braid.log.compact.CompactionBudget;
 import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.merge.CompactionView;
+import io.braid.log.read.PartitionViews;
 import io.braid.log.segment.Segment;
 import io.braid.log.store.StoreException;
 import io.braid.log.table.TableReader;
@@ -124,10 +125,11 @@ final class ErasurePass {
         boolean settled = log.isSettled();
         sawAllUploads = log.archive().leads() || !log.archive().isEnabled();
         CompactionView view = log.view();
+        PartitionViews records = log.partitions();
         List<Segment> unknown = unknownSegments(view, nowMs);
         progress = describe(unknown);
         return unknown.stream().allMatch(Segment::isSealed)
-                ? Optional.of(budget -> search(view, unknown, settled, policy, budget))
+                ? Optional.of(budget -> search(view, records, unknown, settled, policy, budget))
                 : Optional.empty();
     }
 
@@ -184,7 +186,12 @@ final class ErasurePass {
     }
 
     private boolean search(
-            CompactionView view, List<Segment> unknown, boolean settled, ErasurePolicy policy, CompactionBudget budget)
+            CompactionView view,
+            PartitionViews records,
+            List<Segment> unknown,
+            boolean settled,
+            ErasurePolicy policy,
+            CompactionBudget budget)
             throws IOException {
 
         long limit = bytesRead + TASK_BYTES;
@@ -210,17 +217,20 @@ final class ErasurePass {
         surveyed = true;
         if (complete && failed.isEmpty()) {
             topics.freeze();
-            verified = dirty.isEmpty() && purgeKeyIndex(view, policy, budget);
+            verified = dirty.isEmpty() && purgeKeyIndex(view, records, policy, budget);
         }
         return verified || clean.size() + dirty.size() > known;
     }
 
-    private boolean purgeKeyIndex(CompactionView view, ErasurePolicy policy, CompactionBudget budget)
+    private boolean purgeKeyIndex(
+            CompactionView view, PartitionViews records, ErasurePolicy policy, CompactionBudget budget)
             throws IOException {
         purging = true;
         try (TableReader table = view.tables().reader()) {
             return log.purgeKeyIndex(
-                    new ErasedData(identity, policy.records(afterId, throughId), policy, table), budget);
+                    new ErasedData(
+                            identity, policy.records(afterId, throughId), policy, table, records, view.asOfLsn()),
+                    budget);
         }
     }
 

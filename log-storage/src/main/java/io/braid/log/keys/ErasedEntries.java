@@ -2,6 +2,7 @@ package io.braid.log.keys;
 
 import io.braid.log.erase.ErasedData;
 import io.braid.log.erase.ErasedRecords;
+import io.braid.log.read.PartitionView;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.RecordStream;
 import java.io.IOException;
@@ -62,20 +63,35 @@ final class ErasedEntries implements RunMerge.Filter {
         if (Names.isOfHeader(block.bytes, block.nameAt(row))) {
             return judgeHeader(block, row);
         }
+        long offset = block.offset(row);
         boolean isLong = Names.hasReferences(block.bytes, block.nameAt(row), block.nameEnd(row));
         RecordCopy copy = isLong ? null : block.copy(row, false);
         byte[] key = isLong
                 ? block.referencedKey(row)
                 : Arrays.copyOfRange(block.bytes, block.nameAt(row) + Names.TERM_AT, block.nameEnd(row));
-        if (key == null || (byHeaders && copy == null)) {
+        // Without the key, only the log shows whether the record is left.
+        PartitionView log = key != null
+                ? null
+                : erased.remaining(topic, block.partition(row))
+                        .filter(view -> offset >= view.intactFrom() && offset < view.nextOffset())
+                        .orElse(null);
+        if ((key == null && log == null) || (byHeaders && copy == null)) {
             index.addGap(topic); // Only the log knows whether the record is left, so a build decides.
             return RunMerge.Verdict.DROP;
         }
-        if (isErased(key, block.offset(row), copy)) {
+        if (key == null ? isGone(log, offset) : isErased(key, offset, copy)) {
             return RunMerge.Verdict.DROP;
         }
         rule = byHeaders ? rule : null; // The erasure of a key removes the start of its series.
         return RunMerge.Verdict.KEEP;
+    }
+
+    private boolean isGone(PartitionView log, long offset) throws IOException {
+        if (offset >= log.logStartOffset()) {
+            return !LiveEntries.hasRecord(index, log, offset);
+        }
+        index.dependOn(erased.asOfLsn()); // A truncation can undo the log start offset.
+        return true;
     }
 
     private RunMerge.Verdict judgeHeader(Block block, int row) throws IOException {

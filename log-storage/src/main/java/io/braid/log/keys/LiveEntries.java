@@ -149,7 +149,7 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
         OffsetSet survivors = new OffsetSet();
         long checked = state.logStartOffset();
         while (checked < end && survivors.heapBytes() < survivorsBytesLeft) {
-            checked = forEachRecord(view, checked, READ_BYTES, survivors::add);
+            checked = forEachRecord(index, view, checked, READ_BYTES, survivors::add);
         }
         survivorsBytesLeft -= survivors.heapBytes();
         return new Bounds(state.logStartOffset(), Math.min(checked, end), compactedEnd, survivors);
@@ -172,7 +172,7 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
     /** Reads one batch for each sample in a compacted range. */
     Shares compactedShares(KeyRun run) throws IOException {
         double passed = 0;
-        double[] found = {0};
+        double found = 0;
         for (KeyRun.Sample sample : run.samples) {
             PartitionState state = find(sample.topic(), sample.partition());
             long offset = sample.offset();
@@ -180,19 +180,27 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
                     && offset >= state.logStartOffset()
                     && offset < log.views().of(state).compactedEnd()) {
                 passed++;
-                forEachRecord(log.views().of(state), offset, 1, other -> found[0] += other == offset ? 1 : 0);
+                found += hasRecord(index, log.views().of(state), offset) ? 1 : 0;
             }
         }
-        return new Shares(passed / run.samples.size(), (passed - found[0]) / run.samples.size());
+        return new Shares(passed / run.samples.size(), (passed - found) / run.samples.size());
     }
 
     private PartitionState find(Uuid of, int partition) throws IOException {
         return tables.find(of.getMostSignificantBits(), of.getLeastSignificantBits(), partition);
     }
 
+    /** Reads the batch at an offset, which must not be below the log start. */
+    static boolean hasRecord(OpenIndex index, PartitionView view, long offset) throws IOException {
+        boolean[] found = {false};
+        forEachRecord(index, view, offset, 1, other -> found[0] |= other == offset);
+        return found[0];
+    }
+
     /** Visits the offsets of the records in some batches from an offset on, and returns the offset to continue from. */
-    private long forEachRecord(PartitionView view, long from, int readBytes, LongConsumer visitor) throws IOException {
-        ByteBuffer batches = read(view, from, readBytes);
+    private static long forEachRecord(
+            OpenIndex index, PartitionView view, long from, int readBytes, LongConsumer visitor) throws IOException {
+        ByteBuffer batches = index.read(STORE_WAIT_MS, () -> view.readCopy(from, readBytes, Long.MAX_VALUE));
         long next = Long.MAX_VALUE;
         try (BufferSupplier buffers = BufferSupplier.create()) {
             for (int at = 0; at < batches.limit(); at += BatchHeader.sizeInBytes(batches, at)) {
@@ -207,10 +215,6 @@ final class LiveEntries implements RunMerge.Filter, AutoCloseable {
             }
         }
         return next;
-    }
-
-    private ByteBuffer read(PartitionView view, long offset, int maxBytes) throws IOException {
-        return index.read(STORE_WAIT_MS, () -> view.readCopy(offset, maxBytes, Long.MAX_VALUE));
     }
 
     @Override

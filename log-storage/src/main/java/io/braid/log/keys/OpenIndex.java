@@ -499,6 +499,11 @@ final class OpenIndex {
         });
     }
 
+    /** Has the index discarded if the log is truncated below an LSN. */
+    void dependOn(long logEndLsn) throws IOException {
+        locked(() -> horizon = Math.max(horizon, logEndLsn));
+    }
+
     private void swap(List<KeyRun> old, KeyRun run, List<KeyTail> tails) {
         List<KeyRun> removed = new ArrayList<>(old);
         List<KeyRun> kept = new ArrayList<>(state.runs());
