@@ -30,6 +30,8 @@ import io.braid.broker.quota.ClientThrottle;
 import io.braid.broker.reader.ReaderServices;
 import io.braid.broker.reader.SharedReader;
 import io.braid.broker.writer.Append;
+import io.braid.broker.writer.AppendKeysHandler;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.memory.MemoryShare;
 import io.braid.protocol.network.ConnectionState;
 import io.braid.protocol.network.InFlightBytes;
@@ -98,6 +100,14 @@ final class ClientListeners implements Component {
     @Override
     public void addTo(HandlerTable.Builder table) {
         table.vendor(PageApis.api(PageApis.SCHEMA_REGISTRY), registry);
+        table.vendor(
+                KeyApis.api(KeyApis.APPEND_KEYS),
+                new AppendKeysHandler(
+                        () -> writing.writer(),
+                        node.metadata()::image,
+                        node.authorizer(),
+                        (image, topic) -> !topic.isView()
+                                && node.topicSettings().of(image, topic).keyIndex()));
     }
 
     /** Returns the handler for client requests that the gateways of other brokers forward to this broker. */

@@ -14,13 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs a producer's conditional appends to keys, independently of its other batches and of each other. The batches of one
  * producer id are ordered, so a conflict would invalidate the sequence of every later one. Each running append therefore
  * borrows a producer id, and is the only batch of one of its epochs.
  *
- * <p>Owned by the event loop, except for {@link #submit} and {@link #flushed}.
+ * <p>Owned by the event loop, except for {@link #submit}, {@link #track} and {@link #flushed}.
  */
 final class KeyAppends implements ClusterClient.Listener {
     /** The limit on running appends, and thereby on the producer ids for which each partition keeps state. */
@@ -37,6 +38,7 @@ final class KeyAppends implements ClusterClient.Listener {
     private final int maxBytes;
     private final Semaphore freeBytes;
     private final Set<KeyAppend> unfinished = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<Void>> atomic = ConcurrentHashMap.newKeySet();
     private final Set<KeyAppend> running = new LinkedHashSet<>();
     private final ArrayDeque<KeyAppend> waiting = new ArrayDeque<>();
     private final ArrayDeque<ProducerIdentity> freeIdentities = new ArrayDeque<>();
@@ -58,13 +60,7 @@ final class KeyAppends implements ClusterClient.Listener {
      */
     void submit(KeyBatch batch, Optional<KeyVersion> expected, CompletableFuture<KeyAppendResult> result)
             throws InterruptedException {
-        int bytes = (int) Math.min(maxBytes, (long) batch.bytes().capacity() + batch.key().length + HEAP_BYTES);
-        long maxWaitNs =
-                cluster.eventLoop().inEventLoop() ? 0 : config.maxBlock().toNanos();
-        if (!freeBytes.tryAcquire(bytes, maxWaitNs, TimeUnit.NANOSECONDS)) {
-            throw new BufferFullException("no memory for conditional appends became available within "
-                    + config.maxBlock() + ", bufferBytes=" + config.bufferBytes());
-        }
+        int bytes = charge((long) batch.bytes().capacity() + batch.key().length);
         KeyAppend append = new KeyAppend(this, batch, expected, bytes, result);
         unfinished.add(append);
         try {
@@ -73,6 +69,33 @@ final class KeyAppends implements ClusterClient.Listener {
             unfinished.remove(append);
             throw new IllegalStateException("the producer is closed", e);
         }
+    }
+
+    /**
+     * Charges an atomic append, which needs no producer id, and includes it in flushes. Blocks like {@link #submit}.
+     *
+     * @param reported completes after the append's callbacks
+     */
+    @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"
+    }) // it never fails, and equals only itself
+    void track(long sizeBytes, CompletableFuture<Void> reported) throws InterruptedException {
+        int bytes = charge(sizeBytes);
+        atomic.add(reported);
+        reported.thenRun(() -> {
+            freeBytes.release(bytes);
+            atomic.remove(reported);
+        });
+    }
+
+    private int charge(long sizeBytes) throws InterruptedException {
+        int bytes = (int) Math.min(maxBytes, sizeBytes + HEAP_BYTES);
+        long maxWaitNs =
+                cluster.eventLoop().inEventLoop() ? 0 : config.maxBlock().toNanos();
+        if (!freeBytes.tryAcquire(bytes, maxWaitNs, TimeUnit.NANOSECONDS)) {
+            throw new BufferFullException("no memory for conditional appends became available within "
+                    + config.maxBlock() + ", bufferBytes=" + config.bufferBytes());
+        }
+        return bytes;
     }
 
     private void admit(KeyAppend append) {
@@ -115,7 +138,8 @@ final class KeyAppends implements ClusterClient.Listener {
     /** Returns a future that completes, without failing, once all earlier appends have reported their results. */
     CompletableFuture<Void> flushed() {
         return CompletableFuture.allOf(
-                unfinished.stream().map(append -> append.reported).toArray(CompletableFuture<?>[]::new));
+                Stream.concat(unfinished.stream().map(append -> append.reported), atomic.stream())
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     void close() {

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -294,6 +296,67 @@ public final class Producer<K, V> implements AutoCloseable {
         return sendToKey(Optional.empty(), records);
     }
 
+    /** Like {@link #sendAtomically(String, List)} with a random id, so only the producer's own retries are recognized. */
+    public CompletableFuture<AtomicAppendResult> sendAtomically(List<KeyChange<K, V>> changes) {
+        return sendAtomically(UUID.randomUUID().toString(), changes);
+    }
+
+    /**
+     * Appends to up to 100 keys in any topics, and stores either all records or none. Each key can have a condition. The broker
+     * places the keys by the topic's {@code key.partitioner}, so the producer's partitioner and compression do not apply.
+     *
+     * <p>Atomic appends run concurrently, and are not ordered with each other or with other sends. The producer retries for
+     * {@code requestTimeout}. After a TimeoutException, the records may or may not have been appended. For a day, you can repeat the
+     * call with the same id and records from any producer of the same user, and receive the first result.
+     *
+     * @param id identifies the command, with up to 255 characters, like an {@code Idempotency-Key} of the HTTP API
+     * @return a future that fails with a {@link KeyConflictException} for the first key whose condition is not met, with a
+     *     DuplicateResourceException if the id has stored other records in one of the topics, with an UnsupportedVersionException
+     *     unless the cluster is Braid with {@code metadata.version} 17 or later, or with one of the errors listed in the
+     *     {@linkplain Producer class description}
+     * @throws IllegalStateException if the producer is closed
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the stages complete the result
+    public CompletableFuture<AtomicAppendResult> sendAtomically(String id, List<KeyChange<K, V>> changes) {
+        checkOpen();
+        List<List<ProducerRecord<K, V>>> records = changes.stream()
+                .map(change -> change.records.stream().map(interceptors::onSend).toList())
+                .toList();
+        CompletableFuture<AtomicAppendResult> outcome = new CompletableFuture<>();
+        CompletableFuture<AtomicAppendResult> result = new CompletableFuture<>();
+        CompletableFuture<Void> reported = new CompletableFuture<>();
+        Futures.forward(
+                        outcome.whenComplete((written, failure) -> {
+                            for (int i = 0; i < records.size(); i++) {
+                                intercept(
+                                        records.get(i),
+                                        failure == null ? written.keys().get(i).records() : null,
+                                        failure);
+                            }
+                        }),
+                        result)
+                .whenComplete((written, failure) -> reported.complete(null));
+        try {
+            AtomicAppendCall call = AtomicAppendCall.of(Objects.requireNonNull(id, "id"), changes, records, encoder);
+            keyAppends.track(call.sizeBytes(), reported);
+            Futures.forward(call.send(cluster), outcome);
+        } catch (InterruptedException e) {
+            outcome.completeExceptionally(new InterruptException(e));
+        } catch (RuntimeException e) {
+            outcome.completeExceptionally(e);
+        }
+        return result;
+    }
+
+    /** Reports the result of records to the interceptors. {@code written} is null after a failure. */
+    private void intercept(List<ProducerRecord<K, V>> records, List<RecordMetadata> written, Throwable failure) {
+        for (int i = 0; i < records.size(); i++) {
+            interceptors
+                    .before((metadata, cause) -> {}, records.get(i))
+                    .onCompletion(failure == null ? written.get(i) : null, (Exception) failure);
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // the stage completes the result
     private CompletableFuture<KeyAppendResult> sendToKey(
             Optional<KeyVersion> expected, List<ProducerRecord<K, V>> given) {
@@ -302,13 +365,8 @@ public final class Producer<K, V> implements AutoCloseable {
                 given.stream().map(interceptors::onSend).toList();
         CompletableFuture<KeyAppendResult> outcome = new CompletableFuture<>();
         CompletableFuture<KeyAppendResult> result = new CompletableFuture<>();
-        CompletableFuture<KeyAppendResult> intercepted = outcome.whenComplete((written, failure) -> {
-            for (int i = 0; i < records.size(); i++) {
-                interceptors
-                        .before((metadata, cause) -> {}, records.get(i))
-                        .onCompletion(failure == null ? written.records().get(i) : null, (Exception) failure);
-            }
-        });
+        CompletableFuture<KeyAppendResult> intercepted = outcome.whenComplete(
+                (written, failure) -> intercept(records, failure == null ? written.records() : null, failure));
         Futures.forward(intercepted, result);
         try {
             KeyBatch batch = KeyBatch.of(records, encoder, config.compression());

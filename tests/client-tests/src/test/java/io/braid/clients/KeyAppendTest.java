@@ -14,8 +14,10 @@ import io.braid.broker.node.Waits;
 import io.braid.client.consumer.Consumer;
 import io.braid.client.consumer.ConsumerRecord;
 import io.braid.client.consumer.Deserializer;
+import io.braid.client.producer.AtomicAppendResult;
 import io.braid.client.producer.CompressionCodec;
 import io.braid.client.producer.KeyAppendResult;
+import io.braid.client.producer.KeyChange;
 import io.braid.client.producer.KeyConflictException;
 import io.braid.client.producer.Producer;
 import io.braid.client.producer.ProducerBuilder;
@@ -50,6 +52,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.DuplicateResourceException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -112,7 +115,7 @@ class KeyAppendTest {
         return new org.apache.kafka.clients.producer.ProducerRecord<>(topic, key.getBytes(UTF_8), new byte[1]);
     }
 
-    private static KeyConflictException conflict(CompletableFuture<KeyAppendResult> append) {
+    private static KeyConflictException conflict(CompletableFuture<?> append) {
         Throwable failure = catchThrowable(append::join);
         assertThat(failure).hasCauseInstanceOf(KeyConflictException.class);
         return (KeyConflictException) failure.getCause();
@@ -163,6 +166,54 @@ class KeyAppendTest {
                             .version())
                     .isNotEqualTo(first);
         }
+    }
+
+    @Test
+    void atomicAppendStoresAllKeysOrNoneAndRecognizesItsId() throws Exception {
+        cluster.createTopic("bank", 8, PLACED);
+        cluster.createTopic("bank-outbox", 1, Map.of());
+        cluster.awaitLatestMetadata();
+        String ada = producer.sendIfAbsent(record("bank", "ada")).get().version();
+        String limit = producer.sendIfAbsent(record("bank", "limit")).get().version();
+        List<KeyChange<String, String>> transfer = List.of(
+                KeyChange.of(record("bank", "ada")).ifVersionIs(ada),
+                KeyChange.of(List.of(record("bank", "bob"), record("bank", "bob")))
+                        .ifExists(false),
+                KeyChange.<String, String>checking("bank", "limit").ifVersionIs(limit),
+                KeyChange.of(record("bank-outbox", "mail")));
+
+        AtomicAppendResult first = producer.sendAtomically("transfer", transfer).get();
+
+        assertThat(first.duplicate()).isFalse();
+        assertThat(first.keys()).map(key -> key.records().size()).containsExactly(1, 2, 0, 1);
+        try (var other = builder(cluster.gateway(2)).build()) {
+            assertThat(other.sendAtomically("transfer", transfer).get())
+                    .isEqualTo(new AtomicAppendResult(true, first.keys()));
+        }
+        assertThat(conflict(producer.sendAtomically(transfer)).currentVersion())
+                .isEqualTo(first.keys().get(0).version());
+        assertThatThrownBy(producer.sendAtomically("transfer", List.of(KeyChange.of(record("bank", "eve"))))::get)
+                .hasCauseInstanceOf(DuplicateResourceException.class);
+        String bob = first.keys().get(1).version().orElseThrow();
+        assertThat(producer.sendIfVersionIs(bob, record("bank", "bob")).get().version())
+                .isNotEqualTo(bob);
+    }
+
+    @Test
+    void atomicAppendExplainsBadInput() throws Exception {
+        cluster.createTopic("plain", 2, Map.of());
+        cluster.awaitLatestMetadata();
+        KeyChange<String, String> good = KeyChange.of(record("plain", "a"));
+        Map<String, List<KeyChange<String, String>>> invalid = Map.of(
+                "has 0 keys", List.of(),
+                "repeats key 'a' of topic plain", List.of(good, good),
+                "neither records nor a condition", List.of(KeyChange.checking("plain", "a")),
+                "set key.index=true", List.of(good.ifExists(true)),
+                "topic missing does not exist", List.of(good, KeyChange.of(record("missing", "a"))),
+                "same topic and key", List.of(KeyChange.of(List.of(record("plain", "a"), record("plain", "b")))));
+
+        invalid.forEach((message, changes) ->
+                assertThatThrownBy(producer.sendAtomically(changes)::get).hasMessageContaining(message));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.braid.broker.writer;
 
 import io.braid.image.TopicImage;
+import io.braid.protocol.keys.KeyPartitioner;
 import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
 import java.util.List;
@@ -26,6 +27,21 @@ public record KeyWrite(
         List<SimpleRecord> records) {
     public boolean hasVersions() {
         return indexed && topic.keyPlacement().hasHomes();
+    }
+
+    /** Returns the error for a condition on a key of a topic whose keys have no version. */
+    public static String whyNoVersions(TopicImage topic, boolean indexed) {
+        return indexed
+                ? "topic " + topic.name() + " has " + topic.partitionCount() + " partitions and no "
+                        + KeyPartitioner.CONFIG + ", so its keys have no version; set " + KeyPartitioner.CONFIG
+                        + " to the partitioner of your producers, such as murmur2"
+                : "topic " + topic.name() + " has key.index=false, but a precondition on a key needs the index;"
+                        + " set key.index=true";
+    }
+
+    /** Returns the version that a key without records has if its condition holds. */
+    public Optional<KeyVersion> checkedVersion() {
+        return ifVersion.or(this::inHome).filter(version -> !version.isAnyRecord());
     }
 
     public boolean isConditional() {

@@ -11,6 +11,7 @@ import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyReadException;
 import io.braid.protocol.keys.KeyResult;
 import io.braid.protocol.network.RequestHandler;
 import io.braid.protocol.records.CommandId;
@@ -127,6 +128,11 @@ public final class SharedWriter {
             Optional<CommandId> id,
             Function<KeyQuery, CompletableFuture<KeyResult>> reader) {
         return new AtomicAppend(this, from, keys, id, reader).run();
+    }
+
+    /** Like the overload with a reader, but a failed read yields a {@link KeyReadException}. */
+    public CompletableFuture<KeysAppended> append(Sender from, List<KeyWrite> keys, Optional<CommandId> id) {
+        return append(from, keys, id, new LatestReads(data, from)::read);
     }
 
     /** Asks a partition for a command; see {@link CommandSearch}. */

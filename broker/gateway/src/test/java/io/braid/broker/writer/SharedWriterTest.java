@@ -7,18 +7,25 @@ import io.braid.broker.data.Sender;
 import io.braid.broker.data.WriteResult;
 import io.braid.broker.gateway.ForwardedData;
 import io.braid.broker.gateway.InternalRequests;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.Configs;
+import io.braid.image.MetadataRecord;
 import io.braid.image.Placement;
 import io.braid.image.Placements;
 import io.braid.image.TopicImage;
 import io.braid.protocol.Principal;
+import io.braid.protocol.keys.KeyCondition;
+import io.braid.protocol.keys.KeyRequirement;
+import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.network.RequestContext;
+import io.braid.protocol.stream.StreamChange;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -34,9 +41,13 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 
 class SharedWriterTest {
+    private static final ClusterImage IMAGE =
+            ClusterImage.EMPTY.apply(1, List.of(new MetadataRecord.ClusterCreated("c", MetadataVersion.LATEST)));
+
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<RequestContext> sent = new ArrayList<>();
     private long producerIds;
@@ -44,7 +55,7 @@ class SharedWriterTest {
     private final SharedWriter writer = new SharedWriter(
             requests,
             new ForwardedData(requests),
-            () -> ClusterImage.EMPTY,
+            () -> IMAGE,
             () -> CompletableFuture.completedFuture(OptionalLong.of(++producerIds)),
             CompletableFuture::new);
 
@@ -108,6 +119,34 @@ class SharedWriterTest {
     }
 
     @Test
+    void conditionalAppendsShareABatchUnlessTheyHaveOneKey() {
+        var appends = Stream.of("a", "b", "c", "b").map(this::create).toList();
+        channel.runPendingTasks();
+
+        var shared =
+                ((ProduceRequestData) sent.get(0).body()).topicData().iterator().next();
+        assertThat(KeyRequirement.of(shared.partitionData().get(0)))
+                .map(required -> Utils.utf8(required.key()))
+                .containsExactly("a", "b", "c");
+        assertThat(respond(Errors.NONE)).containsExactly("1:0 x3");
+        assertThat(respond(Errors.NONE)).containsExactly("2:0 x1");
+        assertThat(appends).map(one -> one.join().baseOffset()).containsExactly(10L, 11L, 12L, 10L);
+    }
+
+    @Test
+    void conflictFailsOnlyItsOwnAppend() {
+        var outdated = create("a");
+        var current = create("b");
+
+        assertThat(respond(KeyCondition.CONFLICT)).containsExactly("1:0 x2");
+        respond(KeyCondition.CONFLICT);
+        respond(Errors.NONE);
+
+        assertThat(outdated.join().error()).isEqualTo(KeyCondition.CONFLICT);
+        assertThat(current.join().baseOffset()).isEqualTo(10);
+    }
+
+    @Test
     void producerIdIsReplacedWhenItsEpochsAreExhausted() {
         List<String> last = List.of();
         for (int i = 0; i <= Short.MAX_VALUE; i++) {
@@ -165,10 +204,28 @@ class SharedWriterTest {
                 () -> false);
     }
 
-    private CompletableFuture<WriteResult> append(String host, int id) {
-        TopicImage topic = new TopicImage(
+    private static TopicImage topic(int id) {
+        return new TopicImage(
                 new Uuid(1, id), "t" + id, 1, false, Placements.of(new Placement(0, 0, 0, 1, 1)), Configs.EMPTY);
-        return writer.append(sender(host), Append.of(topic, 0, List.of(new SimpleRecord(new byte[1]))));
+    }
+
+    private CompletableFuture<WriteResult> append(String host, int id) {
+        return writer.append(sender(host), Append.of(topic(id), 0, List.of(new SimpleRecord(new byte[1]))));
+    }
+
+    /** Appends to a key that must be absent. */
+    private CompletableFuture<WriteResult> create(String key) {
+        return writer.append(
+                sender("127.0.0.1"),
+                new Append(
+                        topic(1),
+                        0,
+                        List.of(new SimpleRecord(Utils.utf8(key), new byte[1])),
+                        StreamChange.NONE,
+                        OptionalLong.empty(),
+                        -1,
+                        Optional.of(KeyVersion.absent(topic(1).id(), 1)),
+                        List.of()));
     }
 
     /** Responds to the oldest request, and returns the producer id, epoch and record count of its batches. */

@@ -52,6 +52,7 @@ final class VendorRequests {
                     "varint:action string:link present:source string:source present:settings strings:setting present:prefixes strings:prefix present:rate varint:rate string:prefix boolean:prefixed"),
             Map.entry(ScanApis.SCAN_FETCH, "scan:request"),
             Map.entry(ScanApis.LOCATE_OFFSETS, "locate:request"),
+            Map.entry(KeyApis.APPEND_KEYS, "string:after changes:topic"),
             Map.entry(KeyApis.READ_KEYS, "keys:topic"),
             Map.entry(ScanApis.LIST_MATCHES, "matches:request"),
             Map.entry(OperatorApis.DESCRIBE_MOVES, "string:topic"),
@@ -152,6 +153,7 @@ final class VendorRequests {
                 case "matches" -> new ScanRequests(out, choices, values).writeListMatches();
                 case "locate" -> new ScanRequests(out, choices, values).writeLocate();
                 case "keys" -> readKeys(out, choices, values, name);
+                case "changes" -> keyChanges(out, choices, values, name);
                 case "command" -> out.writeBytes(proposal(choices));
                 default -> { // an enclosed Kafka request; the type is its version
                     ApiKeys enclosed = ApiKeys.valueOf(name);
@@ -173,6 +175,27 @@ final class VendorRequests {
                 paths.get(choices.below(paths.size())).formatted(topic),
                 "{\"schemaType\":\"JSON\",\"schema\":\"{}\",\"compatibility\":\"FULL\"}")) {
             out.writeBytes(OddStrings.encode(choices.string(field)));
+        }
+    }
+
+    private static void keyChanges(ByteWriter out, Choices choices, FieldValues values, String topic) {
+        int keys = choices.odd() ? choices.size(30_000) : 1 + choices.below(3);
+        out.writeVarint(keys);
+        for (int i = 0; i < keys; i++) {
+            String name = values.string("", topic);
+            out.writeBytes(OddStrings.encode(i < 3 ? choices.string(name) : name));
+            out.writeBytes(("k" + i).getBytes(StandardCharsets.UTF_8));
+            boolean versioned = i < 3 && choices.oneIn(4);
+            out.writeBoolean(versioned);
+            if (versioned) {
+                out.writeBytes(OddStrings.encode(choices.string(values.topicId() + ".1.none")));
+            }
+            out.writeBoolean(false); // ifExists
+            out.writeVarint(1); // one record with a value and no headers
+            out.writeBoolean(true);
+            out.writeBytes(new byte[1]);
+            out.writeVarint(0);
+            out.writeSigned(i < 3 ? choices.number(-1, Long.SIZE) : -1);
         }
     }
 

@@ -7,6 +7,7 @@ import io.braid.broker.peer.HighWatermarksRequest;
 import io.braid.broker.peer.LedQueuesRequest;
 import io.braid.broker.peer.RestoreWriteRequest;
 import io.braid.image.ConfigResourceType;
+import io.braid.protocol.keys.AppendKeysRequest;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.scan.ResumePointsRequest;
@@ -98,6 +99,7 @@ public final class RequestTopics {
             // Braid's requests from clients
             row(DescribeQueuesRequest.class, (r, to) -> to.name(r.topic())),
             row(GroupsPageRequest.class, (r, to) -> to.name(r.topic())),
+            row(AppendKeysRequest.class, (r, to) -> each(r.changes(), one -> to.name(one.topic()))),
             row(ReadKeysRequest.class, (r, to) -> to.name(r.topic())),
             row(RedriveQueuesRequest.class, (r, to) -> to.name(r.topic())),
             row(ResumePointsRequest.class, (r, to) -> to.id(r.topicId())),

@@ -83,7 +83,7 @@ final class TransferClient extends Actor {
         Optional<KeysAppended> result = orEmpty(
                 visit,
                 () -> visit.writer()
-                        .append(sender(visit), transfer.keys, Optional.of(transfer.id), query -> read(visit, query))
+                        .append(sender(visit), transfer.keys, Optional.of(transfer.id))
                         .exceptionally(failure -> {
                             if (Errors.forException(failure) != CommandId.REUSED) {
                                 throw new CompletionException(Errors.maybeUnwrapException(failure));
@@ -120,7 +120,7 @@ final class TransferClient extends Actor {
                 visit,
                 () -> Futures.all(together.stream()
                         .map(transfer -> visit.writer()
-                                .append(sender(visit), transfer.keys, Optional.empty(), query -> read(visit, query))
+                                .append(sender(visit), transfer.keys, Optional.empty())
                                 .thenAccept(result -> oracle.onResult(transfer, result)))
                         .toList()));
     }

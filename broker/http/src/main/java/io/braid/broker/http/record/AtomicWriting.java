@@ -1,6 +1,5 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.data.WriteResult;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
 import io.braid.broker.http.api.HttpError;
@@ -9,7 +8,6 @@ import io.braid.broker.writer.KeyWrite;
 import io.braid.broker.writer.KeysAppended;
 import io.braid.broker.writer.SharedWriter;
 import io.braid.protocol.json.Fields;
-import io.braid.protocol.keys.KeyPlacement;
 import io.braid.protocol.keys.KeyVersion;
 import io.braid.protocol.records.CommandId;
 import io.braid.protocol.text.KeyText;
@@ -90,13 +88,10 @@ record AtomicWriting(Call call, SharedWriter writer, List<KeyWrite> keys, Option
             Fields fields = named(sent.get(i));
             appends.add(
                     stored == null
-                            ? fields.with(
-                                    "version",
-                                    key.ifVersion()
-                                            .or(key::inHome)
-                                            .filter(version -> !version.isAnyRecord())
-                                            .map(KeyVersion::toString))
-                            : fields.with("version", version(key, stored).map(KeyVersion::toString))
+                            ? fields.with("version", key.checkedVersion().map(KeyVersion::toString))
+                            : fields.with(
+                                            "version",
+                                            stored.version(key, hasTimestamps).map(KeyVersion::toString))
                                     .with("partition", stored.partition())
                                     .with(
                                             "offset",
@@ -140,37 +135,16 @@ record AtomicWriting(Call call, SharedWriter writer, List<KeyWrite> keys, Option
         for (SimpleRecord record : key.records()) {
             records.add(Fields.of("partition", stored.partition())
                     .with("offset", stored.baseOffset() + records.size())
-                    .with("timestamp", timestampMs(record, stored)));
+                    .with("timestamp", stored.timestampMs(record, hasTimestamps)));
         }
         Response response = Response.json(
                 HttpResponseStatus.OK,
                 Fields.of("records", records)
                         .withIf(mayHaveExisted(key, stored), "partial", true)
                         .withIf(result.isDuplicate(), "duplicate", true));
-        return version(key, stored)
+        return stored.version(key, hasTimestamps)
                 .map(version -> response.with("etag", KeyAppend.etag(version)))
                 .orElse(response);
-    }
-
-    /** Unless a key is only in its home, only a read or a conditional append can establish its version. */
-    private Optional<KeyVersion> version(KeyWrite key, KeysAppended.Stored stored) {
-        KeyPlacement placement = key.topic().keyPlacement();
-        int last = key.records().size() - 1;
-        return (key.isConditional() || placement.isHomeComplete()) && stored.partition() == placement.home(key.key())
-                ? Optional.of(new KeyVersion(
-                        key.topic().id(),
-                        placement.fingerprint(),
-                        stored.baseOffset() + last,
-                        timestampMs(key.records().get(last), stored)))
-                : Optional.empty();
-    }
-
-    private long timestampMs(SimpleRecord record, KeysAppended.Stored stored) {
-        WriteResult batch = stored.batch();
-        if (batch.logAppendTimeMs() >= 0) {
-            return batch.originalTimestampMs().orElse(batch.logAppendTimeMs());
-        }
-        return hasTimestamps ? record.timestamp() : batch.originalTimestampMs().orElse(record.timestamp());
     }
 
     /** Returns whether the key was required to be absent, although deleted records may have had it. */

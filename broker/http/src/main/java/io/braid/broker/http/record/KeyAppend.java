@@ -3,6 +3,7 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.Preconditions;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.HttpError;
+import io.braid.broker.writer.KeyWrite;
 import io.braid.image.TopicImage;
 import io.braid.protocol.keys.KeyPage;
 import io.braid.protocol.keys.KeyPartitioner;
@@ -56,18 +57,8 @@ record KeyAppend(
 
     /** Rejects a condition on a key of a topic whose keys have no version. */
     static void requireVersions(TopicImage topic, boolean indexed) {
-        if (!indexed) {
-            throw HttpError.of(
-                    Errors.INVALID_CONFIG,
-                    "topic " + topic.name() + " has key.index=false, but a precondition on a key needs the index;"
-                            + " set key.index=true");
-        }
-        if (!topic.keyPlacement().hasHomes()) {
-            throw HttpError.of(
-                    Errors.INVALID_CONFIG,
-                    "topic " + topic.name() + " has " + topic.partitionCount() + " partitions and no "
-                            + KeyPartitioner.CONFIG + ", so its keys have no version; set " + KeyPartitioner.CONFIG
-                            + " to the partitioner of your producers, such as murmur2");
+        if (!indexed || !topic.keyPlacement().hasHomes()) {
+            throw HttpError.of(Errors.INVALID_CONFIG, KeyWrite.whyNoVersions(topic, indexed));
         }
     }
 

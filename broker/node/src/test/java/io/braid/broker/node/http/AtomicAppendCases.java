@@ -8,13 +8,21 @@ import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestHttpClient.Reply;
 import io.braid.broker.node.TestNode;
 import io.braid.broker.node.Waits;
+import io.braid.broker.writer.AppendKeysHandler;
+import io.braid.client.ClientConfig;
+import io.braid.client.ClusterClient;
+import io.braid.protocol.keys.AppendKeysRequest;
+import io.braid.protocol.keys.AppendKeysResponse;
+import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.KeyRequirement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -22,6 +30,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -371,6 +380,40 @@ abstract class AtomicAppendCases extends KeyCases {
         assertThat(append(items).text()).contains("1 to 100 objects");
         assertThat(ok(append(Arrays.copyOf(items, KeyRequirement.MAX_KEYS))).get("appends"))
                 .hasSize(KeyRequirement.MAX_KEYS);
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Records in an AppendKeys request",
+            value = AppendKeysHandler.MAX_RECORDS,
+            error = "`MESSAGE_TOO_LARGE`")
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Size of an AppendKeys request, with a key for each record",
+            value = AppendKeysHandler.MAX_REQUEST_BYTES,
+            unit = "bytes",
+            error = "`MESSAGE_TOO_LARGE`")
+    void limitsABinaryRequestAndSharesItsIdsWithHttp() throws Exception {
+        String t = topic("binary", 1);
+        try (ClusterClient client =
+                ClusterClient.open(ClientConfig.builder(node.bootstrap()).build())) {
+            assertThat(appendKeys(client, t, "a", AppendKeysHandler.MAX_RECORDS + 1)
+                            .message())
+                    .contains("10001 records");
+            assertThat(appendKeys(client, t, "a".repeat(1_000), 3_000).error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+            assertThat(appendKeys(client, t, "a", 1).error()).isEqualTo(Errors.NONE);
+        }
+        assertThat(ok(command("one", item(t, "a", "", 1))).has("duplicate")).isTrue();
+    }
+
+    private static AppendKeysResponse appendKeys(ClusterClient client, String topic, String key, int records) {
+        var record = new AppendKeysRequest.Entry(Optional.of(Utils.utf8("1")), List.of(), -1);
+        var change = new AppendKeysRequest.Change(
+                topic, Utils.utf8(key), Optional.empty(), Optional.empty(), Collections.nCopies(records, record));
+        var request = new AppendKeysRequest("one", List.of(change));
+        return client.ask("the result", link -> link.request(KeyApis.VERSION, request, AppendKeysResponse.class))
+                .join();
     }
 
     private Reply search(String id, String topics) throws Exception {

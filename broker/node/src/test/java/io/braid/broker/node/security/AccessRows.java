@@ -53,6 +53,7 @@ import io.braid.controller.ProposalCodec;
 import io.braid.controller.RequestId;
 import io.braid.image.RestoreSpec;
 import io.braid.image.TopicScope;
+import io.braid.protocol.keys.AppendKeysRequest;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.ReadKeysRequest;
 import io.braid.protocol.page.DeletePrefixRequest;
@@ -81,6 +82,7 @@ import io.braid.quorum.message.SubmitCommandRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -231,6 +233,8 @@ final class AccessRows {
                 names -> new LocateOffsetsRequest(PatternSlots.id(".*"), first, List.of(0), List.of(), true, false)
                         .listing(new Matches(0, List.of(new NamedPartition("", names.topicId(), 0)))),
                 topic(READ));
+        add(KeyApis.APPEND_KEYS, names -> appendKeys(names.topic(), true), topic(WRITE));
+        add(KeyApis.APPEND_KEYS, names -> appendKeys(names.topic(), false), topic(READ));
         add(KeyApis.READ_KEYS, names -> readKeys(names.topic(), List.of(new byte[0])), topic(READ));
         add(KeyApis.READ_KEYS, names -> readKeys(names.topic(), List.of()), topic(DESCRIBE));
         add(
@@ -884,6 +888,18 @@ final class AccessRows {
                         .setTimeoutMs(10_000)
                         .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setName(names.topic()))),
                 topic(DELETE));
+    }
+
+    private static AppendKeysRequest appendKeys(String topic, boolean writes) {
+        var record = new AppendKeysRequest.Entry(Optional.of(new byte[1]), List.of(), -1);
+        return new AppendKeysRequest(
+                "id",
+                List.of(new AppendKeysRequest.Change(
+                        topic,
+                        new byte[1],
+                        Optional.empty(),
+                        writes ? Optional.empty() : Optional.of(false),
+                        writes ? List.of(record) : List.of())));
     }
 
     private static ReadKeysRequest readKeys(String topic, List<byte[]> keys) {

@@ -1,0 +1,43 @@
+package io.braid.broker.writer;
+
+import io.braid.broker.data.DataService;
+import io.braid.broker.data.Sender;
+import io.braid.protocol.keys.KeyApis;
+import io.braid.protocol.keys.KeyQuery;
+import io.braid.protocol.keys.KeyReader;
+import io.braid.protocol.keys.KeyResult;
+import io.braid.protocol.keys.ReadKeysRequest;
+import io.braid.protocol.keys.ReadKeysResponse;
+import io.braid.protocol.runtime.NodeRuntime;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Reads the keys that an atomic append checks, with the sender's permissions. Runs on the sender's loop. */
+record LatestReads(DataService data, Sender from) implements KeyReader.Transport {
+    private static final long TIMEOUT_MS = 5_000;
+
+    CompletableFuture<KeyResult> read(KeyQuery query) {
+        return KeyReader.read(query, this, TIMEOUT_MS, false);
+    }
+
+    @Override
+    public List<Integer> guessLeaders(List<byte[]> keys) {
+        return List.of(KeyApis.ANY_BROKER);
+    }
+
+    @Override
+    public CompletableFuture<ReadKeysResponse> send(ReadKeysRequest request) {
+        return data.load(from, request).exceptionally(failure -> KeyReader.lost(failure.toString()));
+    }
+
+    @Override
+    public void schedule(long delayMs, Runnable task) {
+        var unused = from.loop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public long nowMs() {
+        return NodeRuntime.of(from.loop()).monotonicMs();
+    }
+}
