@@ -147,6 +147,7 @@ public class FrameReadable implements Readable {
                 || tag == KeyCondition.TAG
                 || tag == KeyRequirement.TAG
                 || tag == CommandId.ORIGINAL_TAG
+                || tag == CommandId.DIGEST_TAG
                 || tag == CorruptionTag.TAG
                 || tag == GivenUpTag.TAG
                 || tag == DeletionCondition.TAG
