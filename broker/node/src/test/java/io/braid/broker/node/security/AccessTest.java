@@ -12,6 +12,7 @@ import io.braid.broker.operator.OperatorApis;
 import io.braid.broker.operator.OperatorResponse;
 import io.braid.protocol.Api;
 import io.braid.protocol.ApiCatalog;
+import io.braid.protocol.keys.AppendKeysResponse;
 import io.braid.protocol.keys.KeyApis;
 import io.braid.protocol.keys.ReadKeysResponse;
 import io.braid.protocol.network.ProtocolClient;
@@ -262,6 +263,9 @@ class AccessTest {
         }
         if (response instanceof ReadKeysResponse found) {
             return Optional.of(found.error());
+        }
+        if (response instanceof AppendKeysResponse appended) {
+            return Optional.of(appended.error());
         }
         if (response instanceof ListMatchesResponse listed) {
             return Optional.of(listed.error());
