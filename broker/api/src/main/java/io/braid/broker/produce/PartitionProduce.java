@@ -228,16 +228,26 @@ final class PartitionProduce extends ResolvedPartition {
 
     /** See {@link WriteResult#storedDigest}. */
     int storedDigest() {
-        return append == null
-                ? -1
-                : append.verdict().map(Precondition.Verdict::storedDigest).orElse(-1);
+        return storedCommand().map(Precondition.StoredCommand::digest).orElse(-1);
+    }
+
+    /** See {@link WriteResult#originalTimestampMs}. */
+    OptionalLong originalTimestampMs() {
+        Optional<Precondition.StoredCommand> stored = storedCommand();
+        return stored.isPresent() && error() == Errors.NONE
+                ? OptionalLong.of(stored.get().timestampMs())
+                : OptionalLong.empty();
+    }
+
+    private Optional<Precondition.StoredCommand> storedCommand() {
+        return append == null ? Optional.empty() : append.verdict().map(Precondition.Verdict::command);
     }
 
     /** Returns the key's version after a conditional append or its conflict. */
     Optional<KeyVersion> version() {
         return append == null || expectedVersion.isEmpty() || streamStatus() != null
                 ? Optional.empty()
-                : append.keyChecks().get(0).versionAfter(append);
+                : append.conditions().keys().get(0).versionAfter(append);
     }
 
     /** See {@link WriteResult#unmet}. */
@@ -248,7 +258,7 @@ final class PartitionProduce extends ResolvedPartition {
         Map<Integer, KeyVersion> unmet = new TreeMap<>();
         for (int i = 0; i < required.size(); i++) {
             int index = i;
-            append.keyChecks().get(i).conflict().ifPresent(current -> unmet.put(index, current));
+            append.conditions().keys().get(i).conflict().ifPresent(current -> unmet.put(index, current));
         }
         return unmet;
     }
@@ -267,7 +277,7 @@ final class PartitionProduce extends ResolvedPartition {
                 version(),
                 Optional.ofNullable(streamStatus()),
                 unmet(),
-                succeeded ? append.originalTimestampMs() : OptionalLong.empty(),
+                originalTimestampMs(),
                 storedDigest());
     }
 

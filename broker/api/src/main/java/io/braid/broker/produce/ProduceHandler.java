@@ -192,9 +192,7 @@ public final class ProduceHandler implements ApiHandler {
             reply.setBaseOffset(p.append().baseOffset())
                     .setLogAppendTimeMs(p.append().logAppendTimeMs());
             if (ctx.apiVersion() >= FIRST_FLEXIBLE_VERSION) {
-                p.append()
-                        .originalTimestampMs()
-                        .ifPresent(ms -> TaggedValues.addLong(reply, CommandId.ORIGINAL_TAG, ms));
+                p.originalTimestampMs().ifPresent(ms -> TaggedValues.addLong(reply, CommandId.ORIGINAL_TAG, ms));
             }
         } else {
             reply.setErrorMessage(p.message());

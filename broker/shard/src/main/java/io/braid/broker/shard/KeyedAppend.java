@@ -71,7 +71,7 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
 
     /** Returns false if a lookup has moved to another thread, after which the others follow. */
     private boolean lookUpFrom(int first) {
-        List<KeyCheck> checks = append.keyChecks();
+        List<KeyCheck> checks = append.conditions().keys();
         for (int i = first; i < checks.size(); i++) {
             KeyCheck check = checks.get(i);
             int next = i + 1;
@@ -121,7 +121,7 @@ public final class KeyedAppend extends ShardComponent implements AppendTask.Resp
     }
 
     private void finish() {
-        append.keyChecks().forEach(KeyCheck::release);
+        append.conditions().keys().forEach(KeyCheck::release);
         task.onDone().run();
     }
 }

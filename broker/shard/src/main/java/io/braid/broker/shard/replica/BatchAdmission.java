@@ -11,7 +11,7 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
         if (leader == null
                 || leader.isLeaving()
                 || append.isFenced(leader.leaderEpoch())
-                || (append.copy() == null && !replica.isWritable(append.topicId(), append.partition()))) {
+                || (!append.isCopy() && !replica.isWritable(append.topicId(), append.partition()))) {
             reject(append, Errors.NOT_LEADER_OR_FOLLOWER, null);
         } else if (append.isTopicDeleted() || replica.isDying(append.topicId())) {
             append.fail(Errors.UNKNOWN_TOPIC_OR_PARTITION, "the topic has been deleted");
@@ -19,7 +19,7 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
             reject(append, Errors.NOT_ENOUGH_REPLICAS, "the partition is being restored; see braid topics restores");
         } else if (!leader.hasEnoughInSync(append.durability())) {
             reject(append, Errors.NOT_ENOUGH_REPLICAS, notEnough(append, leader));
-        } else if (append.copy() == null && append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
+        } else if (!append.isCopy() && append.batch().remaining() > EntryBatch.MAX_BATCH_BYTES) {
             append.fail(Errors.MESSAGE_TOO_LARGE, tooLarge(append));
         } else {
             return true;
@@ -29,7 +29,7 @@ record BatchAdmission(ShardReplica replica, ShardStore store, RejectedBatches re
 
     /** See {@link ShardReplica#reject}. */
     void reject(PartitionAppend append, Errors error, String message) {
-        if (append.copy() == null && !tryRecordRejection(append)) {
+        if (!append.isCopy() && !tryRecordRejection(append)) {
             rejected.invalidateProbes();
         }
         append.fail(error, message);

@@ -73,26 +73,20 @@ final class BatchStaging {
         append.onLogStart(partitions.logStartOffset(row));
         append.decidedIn(partitionEpoch);
         long offset = partitions.nextOffset(row);
-        List<KeyCheck> keys = append.keyChecks();
-        for (int i = 0; i < keys.size(); i++) {
-            if (keys.get(i).checkOutdated(offset)) {
-                return;
-            }
+        Conditions conditions = append.conditions();
+        if (conditions.checkOutdated(offset)) {
+            return;
         }
         // The sequence is checked before any condition, because a retry conflicts with its own first attempt.
         long producerId = BatchHeader.producerId(append.batch(), append.batch().position());
-        boolean sequenced = producerId >= 0 && !append.streamCheck().change().has(StreamChange.NO_MESSAGES);
+        boolean sequenced = producerId >= 0 && !conditions.stream().change().has(StreamChange.NO_MESSAGES);
         if (sequenced && !isNext(append, row, producerId)) {
             return;
         }
-        List<Precondition> conditions = append.conditions();
-        for (int i = 0; i < conditions.size(); i++) {
-            Optional<Precondition.Verdict> verdict =
-                    conditions.get(i).check(partitions.stream(row), offset, partitionEpoch);
-            if (verdict.isPresent()) {
-                append.decided(verdict.get(), store.nextLsn());
-                return;
-            }
+        Optional<Precondition.Verdict> verdict = conditions.check(partitions.stream(row), offset, partitionEpoch);
+        if (verdict.isPresent()) {
+            append.decided(verdict.get(), store.nextLsn());
+            return;
         }
         if (opensTransaction(append, row, producerId) && !transactionLimit.tryAdd(append.user(), row, producerId)) {
             append.fail(Errors.POLICY_VIOLATION, transactionLimit.rejection());
@@ -112,7 +106,7 @@ final class BatchStaging {
 
     /** Responds to a stream's query once the entries below the LSN are committed. The row may be -1. */
     void describeStream(PartitionAppend query, int row, long lsn) {
-        StreamCheck check = query.streamCheck();
+        StreamCheck check = query.conditions().stream();
         StreamState state = row < 0 ? StreamState.NONE : store.partitions().stream(row);
         long end = row < 0
                 ? 0

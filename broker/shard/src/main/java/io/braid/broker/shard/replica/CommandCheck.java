@@ -19,6 +19,7 @@ final class CommandCheck {
         }
         int delta = producers.lastOffsetDelta(known);
         int digest = (producers.lastSequence(known) - delta) & Integer.MAX_VALUE;
+        var stored = new Precondition.StoredCommand(digest, producers.commandTimestampMs(known));
         if (store.transactions().firstOffset(row, append.producerId()) >= 0) {
             reject(append, KeyCondition.UNDECIDED, "an earlier attempt of this append is still running", false, store);
         } else if (digest
@@ -26,12 +27,11 @@ final class CommandCheck {
             String message = "the id was already used for other records";
             long end = producers.lastOffset(known) + 1;
             append.decided(
-                    new Precondition.Verdict(CommandId.REUSED, message, true, false, end, null, digest),
+                    new Precondition.Verdict(CommandId.REUSED, message, true, false, end, null, stored),
                     store.nextLsn());
         } else {
             append.staged(row, producers.lastOffset(known) - delta);
-            append.repeats(producers.commandTimestampMs(known));
-            append.appended(store.nextLsn());
+            append.decided(new Precondition.Verdict(Errors.NONE, null, true, false, -1, null, stored), store.nextLsn());
         }
         return false;
     }

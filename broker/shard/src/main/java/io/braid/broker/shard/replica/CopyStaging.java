@@ -128,7 +128,8 @@ public final class CopyStaging {
     /** Returns the log start offsets that a mirror link's appends would raise. */
     public List<LogStartAdvance> deletionsOf(List<PartitionAppend> appends) {
         List<LogStartAdvance> deletions = new ArrayList<>();
-        for (PartitionAppend append : appends) {
+        for (PartitionAppend queued : appends) {
+            CopyAppend append = (CopyAppend) queued;
             Uuid id = append.topicId();
             long start = append.copy().logStartOffset();
             int row = start > 0 ? leader.find(id, append.partition()) : -1;
@@ -142,7 +143,7 @@ public final class CopyStaging {
 
     public static boolean hasCopies(List<PartitionAppend> appends) {
         for (int i = 0; i < appends.size(); i++) {
-            if (appends.get(i).copy() != null) {
+            if (appends.get(i).isCopy()) {
                 return true;
             }
         }
@@ -161,11 +162,11 @@ public final class CopyStaging {
         List<PartitionAppend> produced = new ArrayList<>();
         List<PartitionCopy> copies = new ArrayList<>();
         for (PartitionAppend append : appends) {
-            if (append.copy() == null) {
+            if (!(append instanceof CopyAppend copied)) {
                 produced.add(append);
             } else if (leader.admit(append)) {
                 leader.staging().watches().onUnknownKeys(append);
-                copies.add(append.copy());
+                copies.add(copied.copy());
             }
         }
         try {
@@ -202,7 +203,7 @@ public final class CopyStaging {
     }
 
     private CopyRejection check(PartitionCopy copy, int row, CopyPosition before, OpenTransactionLimit.Account limit) {
-        if (copy.isMoved() ? !copy.asAppend().isIncoming() : !copy.asAppend().acceptsCopies()) {
+        if (!copy.isAccepted()) {
             return CopyRejection.NOT_MIRRORED;
         }
         if (before.hasOwnBatches() && !copy.isMoved()) {

@@ -2,15 +2,12 @@ package io.braid.broker.shard.replica;
 
 import io.braid.image.Relocation;
 import io.braid.log.config.Durability;
-import io.braid.log.table.PartitionKey;
 import io.braid.protocol.Principal;
 import io.braid.protocol.records.BatchHeader;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -19,17 +16,15 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>An event loop creates it, the shard thread owns it until the append completes, and the thread that builds the
  * response then reads it. The batch is a slice of the request's frame and is valid until the response is sent.
+ *
+ * <p>A feature adds a {@link Precondition}, and reports through its verdict. Copies from other logs are {@link CopyAppend}s.
  */
-public final class PartitionAppend {
-    private static final List<Precondition> UNCONDITIONAL = List.of(StreamCheck.PLAIN);
-
+public sealed class PartitionAppend permits CopyAppend {
     private final Uuid topicId;
     private final int partition;
     private final ByteBuffer batch;
     private final Durability durability;
     private final long logAppendTimeMs;
-    /** Null unless this is a change of a mirrored partition, in which case {@link #batch} has any number of batches. */
-    private PartitionCopy copy;
 
     private Errors error = Errors.NONE;
     private String message;
@@ -40,9 +35,7 @@ public final class PartitionAppend {
     private int leaderEpoch = -1;
     private long placement;
     private int[] keyHashes;
-    private List<Precondition> conditions = UNCONDITIONAL;
-    private List<KeyCheck> keyChecks = List.of();
-    private OptionalLong originalTimestampMs = OptionalLong.empty();
+    private Conditions conditions = Conditions.NONE;
     /** Null unless a condition has kept the batch out of the log. */
     private Precondition.Verdict verdict;
     /** Null for batches of internal topics, which are never deleted. */
@@ -66,60 +59,34 @@ public final class PartitionAppend {
         this.logAppendTimeMs = logAppendTimeMs;
     }
 
-    PartitionAppend(Uuid topicId, int partition, PartitionCopy copy, Durability durability) {
-        this(topicId, partition, copy.batches().bytes(), durability, -1);
-        this.copy = copy;
-    }
-
-    /** Returns the change of a mirrored partition, or null for a producer's batch. */
-    PartitionCopy copy() {
-        return copy;
+    /** Returns false for a producer's batch. */
+    boolean isCopy() {
+        return false;
     }
 
     /** Returns whether a mirror link has submitted this append. */
     public boolean isFromLink() {
-        return copy != null && !copy.isMoved() && !copy.isRestored();
+        return false;
     }
 
     /** Returns whether a move copies these batches from another shard. */
     public boolean isMoved() {
-        return copy != null && !copy.isRestored() && partition >= PartitionKey.FIRST_MOVED;
+        return false;
     }
 
     /** Returns the id of the producer in this cluster, or -1 if there is none. */
     public long producerId() {
-        return copy != null ? -1 : BatchHeader.producerId(batch, batch.position());
+        return BatchHeader.producerId(batch, batch.position());
     }
 
     /** Sets the conditions, in the order of their checks. A {@link KeyCheck} also needs {@link #withKeys}. */
     public PartitionAppend onlyIf(List<Precondition> all) {
-        conditions = all;
-        keyChecks = new ArrayList<>(all.size());
-        for (Precondition condition : all) {
-            if (condition instanceof KeyCheck key) {
-                keyChecks.add(key);
-            }
-        }
+        conditions = new Conditions(all);
         return this;
     }
 
-    List<Precondition> conditions() {
+    public Conditions conditions() {
         return conditions;
-    }
-
-    /** Returns the conditions on keys. */
-    public List<KeyCheck> keyChecks() {
-        return keyChecks;
-    }
-
-    /** Returns the condition of a type, or null. */
-    private <T extends Precondition> T condition(Class<T> type) {
-        for (int i = 0; i < conditions.size(); i++) {
-            if (type.isInstance(conditions.get(i))) {
-                return type.cast(conditions.get(i));
-            }
-        }
-        return null;
     }
 
     void decidedIn(int epoch) {
@@ -154,10 +121,6 @@ public final class PartitionAppend {
         return header;
     }
 
-    StreamCheck streamCheck() {
-        return Objects.requireNonNullElse(condition(StreamCheck.class), StreamCheck.PLAIN);
-    }
-
     /** Completes a batch without storing it. If the verdict awaits a commit, it is final once the LSN is committed. */
     void decided(Precondition.Verdict result, long lsn) {
         if (result.error() != Errors.NONE) {
@@ -174,12 +137,7 @@ public final class PartitionAppend {
 
     /** Returns whether the batch has no result yet, because its key must be looked up again. */
     public boolean awaitsKey() {
-        for (int i = 0; i < keyChecks.size() && error == Errors.NONE; i++) {
-            if (keyChecks.get(i).isOutdated()) {
-                return true;
-            }
-        }
-        return false;
+        return error == Errors.NONE && conditions.isOutdated();
     }
 
     long endOffsetFrom(long firstOffset) {
@@ -195,11 +153,18 @@ public final class PartitionAppend {
     boolean isFenced(int leaderEpoch) {
         return fence != null
                 && (fence.fences(leaderEpoch)
-                        || (copy == null && fence.hasMoved(topicId, partition))
-                        || (placement != 0 && fence.hasOtherPlacement(topicId, placement, !keyChecks.isEmpty())));
+                        || (!isCopy() && fence.hasMoved(topicId, partition))
+                        || (placement != 0
+                                && fence.hasOtherPlacement(
+                                        topicId, placement, !conditions.keys().isEmpty())));
     }
 
-    private Optional<Relocation> relocation() {
+    /** Returns null for an internal topic. */
+    MetadataFence fence() {
+        return fence;
+    }
+
+    Optional<Relocation> relocation() {
         return fence == null ? Optional.empty() : fence.relocation(topicId, partition);
     }
 
@@ -208,28 +173,13 @@ public final class PartitionAppend {
         return relocation().isPresent();
     }
 
-    /** Returns whether a move is filling this copy of the partition. */
-    boolean isIncoming() {
-        return relocation()
-                .flatMap(Relocation::incoming)
-                .filter(target -> target.storedAs() == partition)
-                .isPresent();
-    }
-
     boolean isTopicDeleted() {
         return fence != null && fence.isDeleted(topicId);
     }
 
-    boolean acceptsCopies() {
-        return fence == null
-                || (copy.isRestored()
-                        ? fence.acceptsRestore(copy.restoreId(), topicId, partition)
-                        : fence.acceptsCopies(topicId, partition));
-    }
-
     /** Returns whether this is a producer's batch for a partition that is being restored. */
     boolean awaitsRestore() {
-        return copy == null && fence != null && fence.isRestoring(topicId, partition);
+        return !isCopy() && fence != null && fence.isRestoring(topicId, partition);
     }
 
     /** Sets the user who is charged if the batch opens a transaction. */
@@ -300,15 +250,6 @@ public final class PartitionAppend {
         return provisional
                 && durability.minInSyncReplicas() != 0
                 && (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER || (verdict != null && verdict.behindClient()));
-    }
-
-    void repeats(long timestampMs) {
-        originalTimestampMs = OptionalLong.of(timestampMs);
-    }
-
-    /** Returns the maximum timestamp of the original batch if this one repeats a command. */
-    public OptionalLong originalTimestampMs() {
-        return error == Errors.NONE ? originalTimestampMs : OptionalLong.empty();
     }
 
     void onLogStart(long offset) {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>The fetcher creates it, the shard thread owns it until the append completes, and the fetcher then reads it.
  */
 public final class PartitionCopy {
-    private final PartitionAppend append;
+    private final CopyAppend append;
     private final CopiedBatches batches;
     private long logStartOffset;
     private long endOffset;
@@ -31,7 +31,7 @@ public final class PartitionCopy {
     public PartitionCopy(Uuid topicId, int partition, CopiedBatches batches, Durability durability) {
         this.batches = batches;
         this.endOffset = batches.endOffset();
-        this.append = new PartitionAppend(topicId, partition, this, durability);
+        this.append = new CopyAppend(topicId, partition, this, durability);
     }
 
     /**
@@ -131,6 +131,11 @@ public final class PartitionCopy {
     /** Returns the offset at which the partition ends after this change. */
     public long endOffset() {
         return endOffset;
+    }
+
+    /** Returns whether the metadata still expects this copy. */
+    boolean isAccepted() {
+        return isMoved() ? append.isIncoming() : append.acceptsCopies();
     }
 
     /** Returns the form in which a shard queues this change. */

@@ -18,7 +18,7 @@ public sealed interface Precondition permits StreamCheck, KeyCheck, EndCheck {
      * @param behindClient whether the client expects entries that this leader lacks, which a newer leader could explain
      * @param endOffset the partition's end offset if that was the condition, the end of the batch that has a reused id, or else -1
      * @param stream the status if the stream's state has decided, or else null
-     * @param storedDigest the digest of the batch that has a reused id, or else -1
+     * @param command the stored batch with the same command id, or else null
      */
     record Verdict(
             Errors error,
@@ -27,7 +27,7 @@ public sealed interface Precondition permits StreamCheck, KeyCheck, EndCheck {
             boolean behindClient,
             long endOffset,
             StreamStatus stream,
-            int storedDigest) {
+            StoredCommand command) {
         Verdict(
                 Errors error,
                 String message,
@@ -35,7 +35,10 @@ public sealed interface Precondition permits StreamCheck, KeyCheck, EndCheck {
                 boolean behindClient,
                 long endOffset,
                 StreamStatus stream) {
-            this(error, message, awaitsCommit, behindClient, endOffset, stream, -1);
+            this(error, message, awaitsCommit, behindClient, endOffset, stream, null);
         }
     }
+
+    /** The digest and the maximum timestamp of a command's batch. */
+    record StoredCommand(int digest, long timestampMs) {}
 }

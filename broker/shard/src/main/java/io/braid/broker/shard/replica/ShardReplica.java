@@ -227,9 +227,9 @@ public final class ShardReplica {
 
     /** Logs the use of a stream with a time to live, unless an earlier entry covers it. */
     private void renewStream(PartitionAppend append, long nowMs) throws IOException {
-        if (append.streamCheck().renews(store.partitions().stream(findOrAdd(append)))) {
+        if (append.conditions().stream().renews(store.partitions().stream(findOrAdd(append)))) {
             Uuid id = append.topicId();
-            long note = CopyNote.ofStreamUse(append.streamCheck().renewedUntilMs());
+            long note = CopyNote.ofStreamUse(append.conditions().stream().renewedUntilMs());
             appendStaged(nowMs);
             appendAlone(
                     entries -> entries.addCopyNote(
@@ -243,11 +243,11 @@ public final class ShardReplica {
     }
 
     private void stage(PartitionAppend append, long nowMs) throws IOException {
-        boolean hasTtl = append.streamCheck().ttlMs() >= 0;
+        boolean hasTtl = append.conditions().stream().ttlMs() >= 0;
         if (hasTtl) {
             renewStream(append, nowMs);
         }
-        if (append.streamCheck().change().isQuery()) {
+        if (append.conditions().stream().change().isQuery()) {
             int known = find(append.topicId(), append.partition());
             if (CommandId.isCommand(append.producerId())) {
                 appendStaged(nowMs);
@@ -285,7 +285,7 @@ public final class ShardReplica {
     public boolean watchKeys(PartitionAppend append, int row) {
         long end = row < 0 ? 0 : store.partitions().nextOffset(row);
         boolean decidable = settled();
-        for (KeyCheck key : append.keyChecks()) {
+        for (KeyCheck key : append.conditions().keys()) {
             key.watchWith(staging.watches().watch(append, key.hash(), end));
             decidable &= row < 0 || !key.mayHaveRecordFrom(highWatermark(row), end);
         }

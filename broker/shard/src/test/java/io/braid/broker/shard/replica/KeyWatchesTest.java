@@ -50,12 +50,17 @@ class KeyWatchesTest {
     /** Watches the key, and reports the result of a lookup in the committed log. */
     private PartitionAppend lookUp(PartitionAppend append, long found) {
         assertThat(leader.watchKeys(append, row())).as("needs no commit").isTrue();
-        append.keyChecks().get(0).onFound(KeyCheck.Found.at(found, 0, leader.highWatermark(row())));
+        append.conditions().keys().get(0).onFound(KeyCheck.Found.at(found, 0, leader.highWatermark(row())));
         return append;
     }
 
     private long versionAfter(PartitionAppend append) {
-        return append.keyChecks().get(0).versionAfter(append).orElseThrow().offset();
+        return append.conditions()
+                .keys()
+                .get(0)
+                .versionAfter(append)
+                .orElseThrow()
+                .offset();
     }
 
     @Test
@@ -124,7 +129,7 @@ class KeyWatchesTest {
         commit();
 
         PartitionAppend timedOut = f.write(leader, lookUp(conditional(5, NONE), NONE));
-        timedOut.keyChecks().get(0).release();
+        timedOut.conditions().keys().get(0).release();
 
         assertThat(leader.watchKeys(conditional(5, NONE), row())).isFalse();
     }
@@ -151,7 +156,7 @@ class KeyWatchesTest {
         commit();
         PartitionAppend retry = lookUp(conditional(TestBatches.sequenced(0, 0, 2, 1), 7, NONE), 2);
         PartitionAppend undecided = lookUp(conditional(TestBatches.sequenced(0, 0, 2, 1), 7, NONE), 2);
-        undecided.keyChecks().get(0).onFound(KeyCheck.Found.failed(KeyCondition.UNDECIDED, "building"));
+        undecided.conditions().keys().get(0).onFound(KeyCheck.Found.failed(KeyCondition.UNDECIDED, "building"));
 
         assertThat(versionAfter(f.write(leader, retry))).isEqualTo(2);
         assertThat(f.write(leader, undecided).error()).isEqualTo(Errors.NONE);
@@ -164,6 +169,6 @@ class KeyWatchesTest {
 
         assertThat(ahead.ackLsn()).isEqualTo(leader.commitLsn() + 1);
         ahead.fail(Errors.NOT_LEADER_OR_FOLLOWER, null);
-        assertThat(ahead.keyChecks().get(0).versionAfter(ahead)).isEmpty();
+        assertThat(ahead.conditions().keys().get(0).versionAfter(ahead)).isEmpty();
     }
 }
