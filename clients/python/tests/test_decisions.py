@@ -160,6 +160,25 @@ def test_erasure_covers_snapshots_even_during_a_load(client: Client, topic: str,
     assert client.load(snapshots.topic, "ann").records == []
 
 
+def test_snapshot_cannot_slip_into_the_start_of_its_erasure(client: Client, topic: str, proxy: Proxy) -> None:
+    snapshots = Snapshots(new_topic(client), every=1)
+    accounts = accounts_in(topic, snapshots)
+    client.append(topic, "ann", {"amount": 1})
+    client.get(accounts, "ann")
+    versions = [client.load(snapshots.topic, "ann").version]
+
+    def note_version(request: bytes) -> None:
+        if snapshots.topic.encode() in request and b'"keys"' in request:
+            versions.append(client.load(snapshots.topic, "ann").version)
+
+    proxy.before_request = note_version
+    with Client(proxy.url) as eraser:
+        eraser.erase(accounts, "ann")
+    assert versions[1] != versions[0]  # A delayed write is rejected before the erasure chooses its records.
+    assert client.load(snapshots.topic, "ann").records == []
+    assert len(client.erase(accounts_in(topic, Snapshots("absent")), "ann")) == 2
+
+
 def test_state_that_json_would_change_needs_a_conversion(client: Client, topic: str) -> None:
     snapshots = Snapshots(new_topic(client), every=1)
     tags = Aggregate[tuple[str, ...]](topic, (), lambda state, event: (*state, event), snapshots=snapshots)

@@ -48,6 +48,19 @@ def test_gap_is_never_overlooked(client: Client, topic: str) -> None:
             take(pages(topic, after=cursor), 1)
         assert next(page for page in pages(topic, after=cursor, allow_partial=True) if page.partial or page.records).partial
         assert take(pages(topic, after=cursor, allow_partial=True), 1) == ["third"]
+        with pytest.raises(IncompleteHistory, match="RECORDS_DELETED"):
+            take(pages(topic), 1)
+
+
+def test_follow_reports_an_erasure_without_a_tombstone(client: Client, topic: str) -> None:
+    client.append(topic, "a", "old")
+    with closing(client.follow(topic, key="a")) as of_key, closing(client.follow(topic)) as of_topic:
+        assert take(of_key, 1) == take(of_topic, 1) == ["old"]
+        client.erase(topic, "a")
+        client.append(topic, "a", "new")
+        with pytest.raises(IncompleteHistory, match="KEY_ERASED"):
+            take(of_key, 1)
+        assert next(page for page in of_topic if page.erased or page.records).erased
 
 
 def test_recreated_topic_is_reported(client: Client, topic: str) -> None:

@@ -10,6 +10,8 @@ import { type Options, Session } from './session.js';
 const BROKEN_CURSOR = [['erased', 'ERASED'], ['overtaken', 'RECORDS_DELETED'], ['logTruncated', 'LOG_TRUNCATED']] as const;
 /** These warnings only delay records. Any other one means that records are missing or repeated. */
 const DELAYS = ['OPEN_TRANSACTION', 'UNAVAILABLE', 'TOPIC_MISSING'];
+/** This warning concerns any keys of a topic, and leaves no gap in the later records. */
+const ERASED = 'RECORDS_ERASED';
 /** This is the most that every listener allows. The default of the admin port would truncate ordinary records. */
 const MAX_VALUE_BYTES = 1 << 20;
 const MAX_PATH_KEY_LENGTH = 512;
@@ -24,6 +26,7 @@ interface PageJson extends Partial<Record<'partial' | 'openTransaction' | (typeo
   cursor: string;
   end: boolean;
   version?: string;
+  until?: string;
   warnings?: Warning[];
 }
 
@@ -183,11 +186,25 @@ export class Client {
     const { topic, snapshots } = typeof source === 'string' ? { topic: source, snapshots: undefined } : source;
     const request = { keys: [keys].flat().map(encode), deadline };
     if (request.keys.length === 0) throw new TypeError(`the erasure in ${topic} has no keys; pass at least one`);
-    const receipts = [];
-    for (const body of [{ ...request, topic, tombstone }, ...(snapshots ? [{ ...request, topic: snapshots.topic }] : [])]) {
-      receipts.push(await this.#session.request<{ erasure: string; state: string; deadline: string }>('POST', '/v1/erasures', body, { waitMs: 30_000 }));
+    const start = (body: object) => this.#session.request<{ erasure: string; state: string; deadline: string }>('POST', '/v1/erasures', body, { waitMs: 30_000 });
+    const receipts = [await start({ ...request, topic, tombstone })];
+    if (snapshots) {
+      try {
+        await this.#fenceSnapshots(snapshots.topic, [keys].flat());
+      } finally {
+        receipts.push(await start({ ...request, topic: snapshots.topic }));
+      }
     }
     return receipts;
+  }
+
+  /** Changes the keys' versions. A snapshot from before the erasure then either precedes that write and is erased with it, or is rejected. */
+  async #fenceSnapshots(topic: string, keys: Key[]) {
+    try {
+      for (const key of keys) await this.#session.request('POST', '/v1/append', { appends: [appendJson({ topic, key, values: [null] })] });
+    } catch (error) {
+      if (!(error instanceof BraidError && error.status === 404)) throw error;
+    }
   }
 
   // Projections
@@ -195,10 +212,12 @@ export class Client {
   /** Yields the records of all keys after a cursor, until the current end. Throws `IncompleteHistory` at a gap, unless `allowPartial` is set. */
   async *read<V = unknown>(topic: string, { after = 'earliest', allowPartial }: ReadOptions = {}): AsyncGenerator<Page<V>, void> {
     let backoff = this.#session.backoff();
+    let until: string | undefined; // Later transactions must not prolong the read.
     for (;;) {
-      const target = recordsPath(topic, { from: after, limit: 1000 });
-      const { records, cursor, end, warnings = [] } = await this.#session.request<PageJson>('GET', target, undefined, { waitMs: 10_000 });
-      after = cursor;
+      const target = recordsPath(topic, after, { until, limit: 1000 });
+      const page = await this.#session.request<PageJson>('GET', target, undefined, { waitMs: 10_000 });
+      const { records, cursor, end, warnings = [] } = page;
+      [after, until] = [cursor, page.until ?? until];
       yield { records: records.map(parseRecord<V>), cursor, partial: hasGap(topic, warnings, allowPartial) };
       const delay = warnings.find(warning => DELAYS.includes(warning.code));
       if (delay && records.length === 0) await backoff.pauseOrThrow(new Unavailable(delay.code, delay.message));
@@ -215,11 +234,14 @@ export class Client {
     topic: string,
     { key, after = 'earliest', allowPartial, signal }: ReadOptions & { key?: string; signal?: AbortSignal } = {},
   ): AsyncGenerator<Page<V>, void> {
-    for await (const events of this.#session.events(recordsPath(topic, { from: after, key, exactKey: key === undefined ? undefined : true }), signal)) {
+    for await (const events of this.#session.events(recordsPath(topic, after, { key, exactKey: key === undefined ? undefined : true }), signal)) {
       const named = (name: string) => events.filter(event => event.name === name).map(event => event.data);
-      const partial = hasGap(topic, named('warnings').flat() as Warning[], allowPartial);
+      const warnings = named('warnings').flat() as Warning[];
+      // A reader of one key cannot rule out that an erasure of unknown keys concerns it.
+      const partial = hasGap(topic, warnings.filter(warning => key !== undefined || warning.code !== ERASED), allowPartial);
+      const erased = warnings.some(warning => warning.code === ERASED || warning.code === 'KEY_ERASED');
       after = events.findLast(event => event.id !== undefined)?.id ?? after;
-      yield { records: (named('record') as RecordJson[]).map(parseRecord<V>), cursor: after, partial };
+      yield { records: (named('record') as RecordJson[]).map(parseRecord<V>), cursor: after, partial, erased };
     }
   }
 
@@ -303,12 +325,12 @@ function query(parameters: Record<string, Key | number | boolean | undefined>): 
   return pairs.length > 0 ? `?${pairs.join('&')}` : '';
 }
 
-function recordsPath(topic: string, parameters: Parameters<typeof query>[0]): string {
-  return path('topics', topic, 'records') + query({ ...parameters, maxValue: MAX_VALUE_BYTES });
+function recordsPath(topic: string, after: string, parameters: Parameters<typeof query>[0]): string {
+  return path('topics', topic, 'records') + query({ ...parameters, from: after === 'earliest' ? 'beginning' : after, maxValue: MAX_VALUE_BYTES });
 }
 
 function hasGap(topic: string, warnings: Warning[], allowPartial: boolean | undefined): boolean {
   const gap = warnings.find(warning => !DELAYS.includes(warning.code));
-  if (gap && !allowPartial) throw new IncompleteHistory(gap.code, `${gap.message} Read ${topic} from the start, or set allowPartial.`);
+  if (gap && !allowPartial) throw new IncompleteHistory(gap.code, `${gap.message} Read ${topic} from the start, or set allowPartial if that is incomplete too.`);
   return gap !== undefined;
 }

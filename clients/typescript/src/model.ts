@@ -30,6 +30,8 @@ export interface Page<V = unknown> {
   records: StoredRecord<V>[];
   cursor: string;
   partial: boolean;
+  /** Whether `follow` has learned of an erasure without tombstones, so that your copies of earlier records may be outdated. */
+  erased?: boolean;
 }
 
 /** All records up to now. A read by header has no `version`, nor has a topic with several partitions and no `key.partitioner`. */

@@ -44,6 +44,22 @@ test('a gap is never overlooked', async () => {
       if (page.records.length > 0) break;
     }
     assert.ok(reported);
+    await assert.rejects(nextValues(client[method](topic)), { name: 'IncompleteHistory', code: 'RECORDS_DELETED' });
+  }
+});
+
+test('a stream reports an erasure without a tombstone', async () => {
+  const [topic, key] = [await newTopic(), 'a'];
+  await client.append({ topic, key, values: ['old'] });
+  await using ofKey = client.follow(topic, { key });
+  await using ofTopic = client.follow(topic);
+  assert.deepEqual([await nextValues(ofKey), await nextValues(ofTopic)], [['old'], ['old']]);
+  await client.erase(topic, key);
+  await client.append({ topic, key, values: ['new'] });
+  await assert.rejects(nextValues(ofKey), { name: 'IncompleteHistory', code: 'KEY_ERASED' });
+  for await (const page of ofTopic) {
+    if (page.erased) break;
+    assert.deepEqual(page.records, []);
   }
 });
 

@@ -22,6 +22,8 @@ _ID = re.compile("[!-~]+")
 _BROKEN_CURSOR = {"erased": "ERASED", "overtaken": "RECORDS_DELETED", "logTruncated": "LOG_TRUNCATED"}
 # These warnings only delay records. Any other one means that records are missing or repeated.
 _DELAYS = ("OPEN_TRANSACTION", "UNAVAILABLE", "TOPIC_MISSING")
+# This warning concerns any keys of a topic, and leaves no gap in the later records.
+_ERASED = "RECORDS_ERASED"
 # This is the most that every listener allows. The default of the admin port would truncate ordinary records.
 _MAX_VALUE_BYTES = 1 << 20
 _MAX_PATH_KEY_LENGTH = 512
@@ -239,18 +241,34 @@ class AsyncClient:
         A tombstone lets projections delete their copies, but keeps the key readable. `deadline` is a duration such as `25d`.
         """
         request: Json = {"keys": [encode(one) for one in (key, *keys)]} | ({"deadline": deadline} if deadline else {})
-        requests = [request | {"topic": source if isinstance(source, str) else source.topic, "tombstone": tombstone}]
+        topic = source if isinstance(source, str) else source.topic
+        receipts = [await self._session.request("POST", "/v1/erasures", request | {"topic": topic, "tombstone": tombstone}, wait=30)]
         if isinstance(source, Aggregate) and source.snapshots:
-            requests.append(request | {"topic": source.snapshots.topic})
-        return [await self._session.request("POST", "/v1/erasures", body, wait=30) for body in requests]
+            try:
+                await self._fence_snapshots(source.snapshots.topic, (key, *keys))
+            finally:
+                receipts.append(await self._session.request("POST", "/v1/erasures", request | {"topic": source.snapshots.topic}, wait=30))
+        return receipts
+
+    async def _fence_snapshots(self, topic: str, keys: Sequence[Key]) -> None:
+        """Changes the keys' versions. A snapshot from before the erasure then either precedes that write and is erased with it, or is rejected."""
+        for key in keys:
+            try:
+                await self._session.request("POST", "/v1/append", {"appends": [Append(topic, key, [None]).to_json()]})
+            except BraidError as error:
+                if error.status != 404:
+                    raise
+                return
 
     # Projections
 
     async def read(self, topic: str, *, after: str = "earliest", allow_partial: bool = False) -> AsyncGenerator[Page]:
         """Yields the records of all keys after a cursor, until the current end. Raises `IncompleteHistory` at a gap, unless `allow_partial` is set."""
         backoff = self._session.backoff()
+        until = ""  # Later transactions must not prolong the read.
         while True:
-            page = await self._session.request("GET", _records_path(topic, {"from": after, "limit": 1000}), wait=10)
+            page = await self._session.request("GET", _records_path(topic, after, {"limit": 1000} | ({"until": until} if until else {})), wait=10)
+            until = page.get("until", until)
             warnings = page.get("warnings", [])
             after = page["cursor"]
             yield Page([*map(Record.parse, page["records"])], after, _has_gap(topic, warnings, allow_partial))
@@ -267,12 +285,15 @@ class AsyncClient:
 
         With `key`, it follows one key, and `after` can be the cursor of its history.
         """
-        query = {"from": after} | ({} if key is None else {"key": key, "exactKey": "true"})
-        async with aclosing(self._session.events(_records_path(topic, query))) as stream:
+        query = {} if key is None else {"key": key, "exactKey": "true"}
+        async with aclosing(self._session.events(_records_path(topic, after, query))) as stream:
             async for events in stream:
-                partial = _has_gap(topic, [warning for event in events if event.name == "warnings" for warning in event.data], allow_partial)
+                warnings = [warning for event in events if event.name == "warnings" for warning in event.data]
+                # A reader of one key cannot rule out that an erasure of unknown keys concerns it.
+                partial = _has_gap(topic, [warning for warning in warnings if key is not None or warning["code"] != _ERASED], allow_partial)
+                erased = any(warning["code"] in (_ERASED, "KEY_ERASED") for warning in warnings)
                 after = events[-1].id or after
-                yield Page([Record.parse(event.data) for event in events if event.name == "record"], after, partial)
+                yield Page([Record.parse(event.data) for event in events if event.name == "record"], after, partial, erased=erased)
 
     async def wait_for(self, group: str, commit: Commit, *, timeout: float = 30) -> None:
         """Waits until a consumer group has committed offsets beyond a write. Raises `Unavailable` after `timeout` seconds."""
@@ -357,12 +378,13 @@ def _path(*segments: Key) -> str:
     return "/v1/" + "/".join([quote(segment, "") for segment in segments])
 
 
-def _records_path(topic: str, query: Json) -> str:
-    return f"{_path('topics', topic, 'records')}?{urlencode(query | {'maxValue': _MAX_VALUE_BYTES}, quote_via=quote)}"
+def _records_path(topic: str, after: str, query: Json) -> str:
+    query = query | {"from": "beginning" if after == "earliest" else after, "maxValue": _MAX_VALUE_BYTES}
+    return f"{_path('topics', topic, 'records')}?{urlencode(query, quote_via=quote)}"
 
 
 def _has_gap(topic: str, warnings: list[Json], allow_partial: bool) -> bool:
     gap = next((warning for warning in warnings if warning["code"] not in _DELAYS), None)
     if gap and not allow_partial:
-        raise IncompleteHistory(gap["code"], f"{gap['message']} Read {topic} from the start, or set allow_partial.")
+        raise IncompleteHistory(gap["code"], f"{gap['message']} Read {topic} from the start, or set allow_partial if that is incomplete too.")
     return gap is not None

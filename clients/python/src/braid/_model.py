@@ -2,7 +2,7 @@
 
 import base64
 from collections.abc import Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass
+from dataclasses import KW_ONLY, dataclass, field
 from typing import Any, Self
 
 from ._errors import BraidError
@@ -70,6 +70,8 @@ class Page:
     records: list[Record]
     cursor: str
     partial: bool
+    erased: bool = field(default=False, kw_only=True)
+    """Whether `follow` has learned of an erasure without tombstones, so that your copies of earlier records may be outdated."""
 
 
 @dataclass(slots=True)

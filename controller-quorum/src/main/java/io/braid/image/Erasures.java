@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -155,6 +156,16 @@ public final class Erasures {
                 }
             } else if (wasActive) {
                 ended.accept(before.getValue());
+            }
+        });
+    }
+
+    /** Passes the erasures that have begun to hide records since earlier ones, even if they are already complete. */
+    public void forEachStart(Erasures earlier, Consumer<Erasure> started) {
+        Predicate<Erasure> hides = erasure -> erasure.isActive() || erasure.state() == Erasure.State.COMPLETE;
+        byId.trie().difference(earlier.byId.trie(), (before, after) -> {
+            if (after != null && hides.test(after.getValue()) && (before == null || !hides.test(before.getValue()))) {
+                started.accept(after.getValue());
             }
         });
     }

@@ -7,6 +7,7 @@ import static io.braid.cli.backup.BackupSupport.read;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.http.HttpHeaders;
 import io.braid.broker.NodeInternals;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
@@ -50,7 +51,7 @@ class LostSegmentTest {
     private TestNode start() throws Exception {
         return TestNode.start(
                 dir.resolve("data"),
-                BackupSupport.settings(store, "remote.storage.upload.interval.ms", "3600000", "shards.per.pool", "1"));
+                BackupSupport.settings(store, "remote.storage.upload.interval.ms", "3600000", "shards.per.pool", "1", "stream.listener", "127.0.0.1:0"));
     }
 
     /** Each start begins a segment. Returns the middle one. */
@@ -118,8 +119,15 @@ class LostSegmentTest {
     private static void assertReadsReportTheLoss(TestNode node, String topic) throws Exception {
         TestHttpClient http = new TestHttpClient(node.adminAddress());
         String records = "/v1/topics/" + topic + "/records?from=";
+        long lastMs = http.get("/v1/topics/" + topic + "/records/0/2")
+                .json()
+                .get("timestamp")
+                .asLong();
+        assertThat(http.get(records + "time:" + (lastMs + 1)).text())
+                .contains("\"end\":true")
+                .doesNotContain("warnings");
         String scan = "scan.AAAB"; // the start of all shards
-        for (String from : List.of("earliest", "1", "last:2", scan)) {
+        for (String from : List.of("earliest", "1", "last:2", "time:" + (lastMs - 1), scan)) {
             WAIT.untilAsserted(() -> assertThat(http.get(records + from).text()).contains("RECORDS_LOST", "\"last\""));
             var follow =
                     http.request(records + from, "accept", "text/event-stream").build();
@@ -137,6 +145,28 @@ class LostSegmentTest {
         var first = http.get(records + "earliest&limit=1").json();
         assertThat(first.has("warnings")).isFalse();
         assertThat(http.get(records + first.get("cursor").asText()).text()).contains("RECORDS_LOST");
+    }
+
+    private static void assertViewAndStreamReportTheLoss(TestNode node) throws Exception {
+        TestHttpClient http = new TestHttpClient(node.adminAddress());
+        braid(node, "topics create view --view-of t");
+        String records = "/v1/topics/view/records?from=";
+        for (String from : List.of("earliest", "time:1h")) {
+            WAIT.untilAsserted(() -> assertThat(http.get(records + from).text()).contains("RECORDS_LOST", "\"last\""));
+        }
+        String end = http.get(records + "earliest").json().get("cursor").asText();
+        http.post("/v1/topics/tail/records", "{'value': 'later'}");
+        assertThat(http.get(records + end).text()).contains("later").doesNotContain("RECORDS_LOST");
+
+        TestHttpClient streams = new TestHttpClient(node.streamAddress());
+        HttpHeaders chunk;
+        String offset = "-1";
+        do {
+            var request = streams.request("/v1/stream/t?offset=" + offset).build();
+            chunk = streams.client().send(request, HttpResponse.BodyHandlers.discarding()).headers();
+            offset = chunk.firstValue("stream-next-offset").orElseThrow();
+        } while (chunk.firstValue("stream-partial").isEmpty() && chunk.firstValue("stream-up-to-date").isEmpty());
+        assertThat(chunk.firstValue("stream-partial")).contains("true");
     }
 
     private static void assertPartialCopy(TestNode node) {
@@ -210,6 +240,7 @@ class LostSegmentTest {
             giveUp(node);
             assertPartialUpToTheGap(node);
             assertReadsReportTheLoss(node, "t");
+            assertViewAndStreamReportTheLoss(node);
         }
 
         try (TestNode node = start()) {
@@ -237,6 +268,7 @@ class LostSegmentTest {
             awaitNamed(node);
             giveUp(node);
             assertPartialUpToTheGap(node);
+            assertViewAndStreamReportTheLoss(node);
         }
         try (TestNode node = start()) {
             assertPartialUpToTheGap(node);

@@ -11,6 +11,7 @@ import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
+import io.braid.protocol.fetch.GivenUpTag;
 import io.braid.protocol.network.RequestContext;
 import io.braid.protocol.stream.StreamStateTag;
 import java.io.IOException;
@@ -49,7 +50,8 @@ public record ListOffsetsHandler(PartitionLookup lookup) implements ApiHandler {
     private static final short FIRST_VERSION_WITH_EPOCH = 4;
     private static final OffsetAndTimestamp UNKNOWN = new OffsetAndTimestamp(-1, -1, NO_EPOCH);
 
-    private record OffsetQuery(long timestamp, Optional<ViewQuery> query, boolean copiedEnd, boolean streamState) {}
+    private record OffsetQuery(
+            long timestamp, Optional<ViewQuery> query, boolean copiedEnd, boolean streamState, boolean givenUp) {}
 
     @Override
     public void handle(RequestContext ctx) {
@@ -108,7 +110,8 @@ public record ListOffsetsHandler(PartitionLookup lookup) implements ApiHandler {
                                 p.timestamp(),
                                 ViewQuery.of(p),
                                 CopiedEndQuery.isIn(p),
-                                StreamStateTag.in(p).isPresent()));
+                                StreamStateTag.in(p).isPresent(),
+                                GivenUpTag.in(p) >= 0));
                 if (requested.put(new Key(topic.name(), p.partitionIndex()), one) != null) {
                     one.error = Errors.INVALID_REQUEST;
                 } else if (p.timestamp() < lowestTimestamp(version)) {
@@ -185,7 +188,10 @@ public record ListOffsetsHandler(PartitionLookup lookup) implements ApiHandler {
                     long offset = query(log, a.request.query().get(), found.offset(), committed, response);
                     found = new OffsetAndTimestamp(offset, -1, found.leaderEpoch());
                 }
-                if (a.snapshot.view().orElse(null) instanceof ViewedLog log) {
+                if (a.request.givenUp() && a.snapshot.view().isPresent()) {
+                    ReadableRecords view = a.snapshot.view().get();
+                    GivenUpTag.add(response, view instanceof ViewedLog log ? log.findGivenUp() : view.lastGivenUp());
+                } else if (a.snapshot.view().orElse(null) instanceof ViewedLog log) {
                     log.onLookup(Caller.of(ctx), found.offset());
                 }
             } catch (SegmentDeletedException e) {

@@ -27,7 +27,7 @@ import org.apache.kafka.common.record.internal.BaseRecords;
  * @param large a batch that is too large to decode; if present, {@code batches} is empty
  * @param logStart the log start offset, or -1 if it is unknown
  * @param end the last stable offset, or -1 if it is unknown
- * @param heldBack whether an open transaction hides records from {@code end} on
+ * @param highWatermark exceeds {@code end} if an open transaction hides records, and is -1 if it is unknown
  * @param givenUp see {@link GivenUpTag}
  */
 public record Fetched(
@@ -39,7 +39,7 @@ public record Fetched(
         List<AbortedTransaction> aborted,
         long logStart,
         long end,
-        boolean heldBack,
+        long highWatermark,
         long givenUp) {
     /** The size limit for a batch and for a record. */
     public static final int MAX_BYTES = 8 << 20;
@@ -80,7 +80,7 @@ public record Fetched(
                 response.abortedTransactions() == null ? List.of() : response.abortedTransactions(),
                 response.logStartOffset(),
                 response.errorCode() == Errors.NONE.code() ? response.lastStableOffset() : UNKNOWN,
-                response.errorCode() == Errors.NONE.code() && response.lastStableOffset() < response.highWatermark(),
+                response.errorCode() == Errors.NONE.code() ? response.highWatermark() : UNKNOWN,
                 GivenUpTag.in(response));
     }
 
@@ -159,7 +159,7 @@ public record Fetched(
                         List.of(),
                         UNKNOWN,
                         UNKNOWN,
-                        false,
+                        UNKNOWN,
                         UNKNOWN)
                 : new Fetched(
                         partition,
@@ -170,7 +170,7 @@ public record Fetched(
                         List.of(),
                         UNKNOWN,
                         UNKNOWN,
-                        false,
+                        UNKNOWN,
                         UNKNOWN);
     }
 

@@ -4,6 +4,7 @@ import io.braid.broker.shard.SharedLogSnapshot;
 import io.braid.broker.shard.replica.LogStarts;
 import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OrderedBatch;
+import io.braid.log.table.FillerBatch;
 import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.records.Decompression;
 import io.braid.protocol.records.RecordStream;
@@ -33,6 +34,7 @@ final class ViewPass implements LogOrderReader.Sink {
 
     private long nextOffset;
     private long firstFound = -1;
+    private long lastFiller = -1;
     private boolean stopped;
     private boolean held;
 
@@ -82,6 +84,11 @@ final class ViewPass implements LogOrderReader.Sink {
         return firstFound;
     }
 
+    /** Returns the last offset of the last filler that stands for given-up records of the view, or -1. */
+    long lastFiller() {
+        return lastFiller;
+    }
+
     /** Returns whether the pass stopped before a record at or after {@link #nextOffset}. */
     boolean isStopped() {
         return stopped;
@@ -97,11 +104,16 @@ final class ViewPass implements LogOrderReader.Sink {
     public boolean take(OrderedBatch next) throws IOException {
         ByteBuffer stored = next.bytes();
         int at = next.at();
-        if (BatchHeader.isControl(stored, at) || !topics.contains(next.topicIdMsb(), next.topicIdLsb())) {
+        boolean filler = FillerBatch.isMarker(stored, at);
+        if ((BatchHeader.isControl(stored, at) && !filler) || !topics.contains(next.topicIdMsb(), next.topicIdLsb())) {
             return true;
         }
         logStart = starts.of(next.topicIdMsb(), next.topicIdLsb(), next.partition());
         if (BatchHeader.lastOffset(stored, at) < logStart) {
+            return true;
+        }
+        if (filler) {
+            lastFiller = next.endOffset() - 1;
             return true;
         }
         ViewTransactions.Outcome outcome = transactions.of(next, topics);

@@ -16,10 +16,12 @@ import io.braid.log.read.LogOrderReader;
 import io.braid.log.read.OmittedBatches;
 import io.braid.log.remote.NotCachedException;
 import io.braid.log.store.StoreException;
+import io.braid.log.table.PartitionKey;
 import io.braid.protocol.records.FetchedRecords;
 import io.braid.protocol.runtime.NodeRuntime;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /**
@@ -50,6 +52,9 @@ public final class ViewReader {
 
     /** The shard's leader epoch at the last {@link #seek}. */
     private int leaderEpoch = -1;
+
+    /** See {@link ViewedLog#lastGivenUp}. */
+    private long lastGivenUp = -1;
 
     /** The client's position. */
     private long fromOffset = -1;
@@ -118,6 +123,7 @@ public final class ViewReader {
         if (currentLeaderEpoch != leaderEpoch) {
             leaderEpoch = currentLeaderEpoch;
             log = new LogOrderReader();
+            lastGivenUp = -1;
             restartAt(offset);
         } else if (offset != fromOffset) {
             restartAt(offset);
@@ -179,6 +185,7 @@ public final class ViewReader {
         long expiryStamp;
         try {
             expiryStamp = expiryStamp(sharedLog, offset);
+            lastGivenUp = Math.max(lastGivenUp, findGivenUp(sharedLog));
         } catch (SegmentDeletedException e) {
             unfinished = true; // The client fetches again and reads the current log.
             return FetchedRecords.EMPTY;
@@ -206,6 +213,7 @@ public final class ViewReader {
                     isAsStored(),
                     OffsetSelection.ALL);
             long next = readLog(sharedLog, endOffset, topics, pass);
+            lastGivenUp = Math.max(lastGivenUp, pass.lastFiller());
             long behind = pass.isStopped() ? pass.nextOffset() : next;
             if (pass.isHeld()) {
                 // The client waits after the view's last stable record, not at the transaction, so that its lag is 0.
@@ -231,6 +239,35 @@ public final class ViewReader {
             }
             return packer.finish();
         }
+    }
+
+    long lastGivenUp() {
+        return lastGivenUp;
+    }
+
+    /** The log marks given-up records only by partition, but they all precede the shard's last forced election. */
+    long findGivenUp(SharedLogSnapshot sharedLog) throws IOException {
+        Map<PartitionKey, Long> marks = sharedLog.entries().givenUp();
+        int forcedEpoch = marks.isEmpty()
+                ? -1
+                : image.get().shardHistory(sharedLog.shardId()).forcedEpoch();
+        if (forcedEpoch < 0) {
+            return -1;
+        }
+        ViewTopics topics = topics(sharedLog);
+        try (LogStarts.Reader starts = sharedLog.starts().reader()) {
+            for (Map.Entry<PartitionKey, Long> mark : marks.entrySet()) {
+                PartitionKey key = mark.getKey();
+                if (topics.contains(key.idMsb(), key.idLsb())
+                        && mark.getValue() >= starts.of(key.idMsb(), key.idLsb(), key.partition())) {
+                    long electionLsn = sharedLog
+                            .epochs()
+                            .endLsn(forcedEpoch - 1, sharedLog.entries().nextLsn());
+                    return sharedLog.offsets().of(electionLsn) - 1;
+                }
+            }
+        }
+        return -1;
     }
 
     long expiryStamp(SharedLogSnapshot sharedLog, long offset) throws IOException {

@@ -79,6 +79,17 @@ public final class ViewedLog implements ReadableRecords {
         }
     }
 
+    /** Returns an offset up to which any gap may have had given-up records of the view, or -1. May block. */
+    public long findGivenUp() throws IOException {
+        return reader.findGivenUp(sharedLog);
+    }
+
+    /** Like {@link #findGivenUp}, as of the last read, which has also noticed the fillers that a copy has received. */
+    @Override
+    public long lastGivenUp() {
+        return reader.lastGivenUp();
+    }
+
     @Override
     public long logStartOffset() {
         return sharedLog.startOffset();

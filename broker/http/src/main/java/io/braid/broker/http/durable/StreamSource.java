@@ -163,7 +163,7 @@ final class StreamSource {
                 shared ->
                         format.join(shared.records().stream().map(Record::value).toList(), this::reserve));
         reserve(body.length); // another reader may have encoded the page
-        boolean partial = page.lacksRecords() || (!resumes && page.overtaken());
+        boolean partial = page.lacksRecords() || page.passesLoss() || (!resumes && page.overtaken());
         return page.oversized().isEmpty()
                 ? chunk(body, page.nextPosition(), page.atEnd(), partial)
                 : chunk(body, page.positionAt(page.oversized().get(0).offset()), false, partial);

@@ -1,40 +1,19 @@
 package io.braid.broker.http.record;
 
-import io.braid.broker.http.api.Call;
-import io.braid.broker.http.api.Cluster;
 import io.braid.image.TopicImage;
 import io.braid.protocol.cursor.Cursor;
 import io.braid.protocol.cursor.KeyTrail;
 import io.braid.protocol.keys.KeyPlacement;
-import io.braid.protocol.keys.KeyQuery;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
 /** Translates between the cursor of a key's history and the cursors and event ids of {@code /records}. Stateless. */
 final class HistoryCursors {
     private HistoryCursors() {}
-
-    /**
-     * Marks a query that starts at a history's cursor if the history would report an erasure there. Offsets alone cannot reveal that.
-     */
-    static CompletableFuture<RecordQuery> checkErasure(
-            Call call, Cluster cluster, TopicImage topic, RecordQuery query) {
-        if (query.start().origin() != RecordQuery.Origin.HISTORY || !cluster.hasKeyIndex(topic)) {
-            return CompletableFuture.completedFuture(query);
-        }
-        byte[] key = query.filter().exactKey().orElseThrow();
-        Cursor cursor = query.start().cursor();
-        return new KeySource(call)
-                .read(KeyQuery.history(topic.name(), key, 1).from(cursor).withLimits(1, KeySource.SMALL_BYTES))
-                .thenApplyAsync(
-                        result -> query.withKeyErased(result.page().erased()),
-                        call.client().executor());
-    }
 
     /** Adds offset 0 for each omitted partition whose deleted records a history would report. */
     static Map<Integer, Long> withWatched(Map<Integer, Long> offsets, KeyPlacement placement, byte[] key) {

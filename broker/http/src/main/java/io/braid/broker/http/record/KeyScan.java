@@ -179,9 +179,8 @@ final class KeyScan {
                 && (query.scans()
                         || !ends.isEmpty()
                         || !query.start().positions().isEmpty());
-        // An unbroken read from a position is partial only if it passes lost or given-up records.
-        passesLoss |= fromMs == KeyQuery.NO_TIME
-                && !next.isEmpty()
+        // An unbroken read from a position or a time is partial only if it may lack later records.
+        passesLoss |= (fromMs != KeyQuery.NO_TIME || !next.isEmpty())
                 && page.partial()
                 && !page.next().trail().broken();
         lacksOldest |= query.scans() && next.isEmpty() && page.partial();
@@ -280,6 +279,7 @@ final class KeyScan {
                 scannedRecords,
                 fromStart,
                 isDone() && !warnings.contains(ScanWarning.OPEN_TRANSACTION),
-                warnings);
+                warnings,
+                Map.of());
     }
 }

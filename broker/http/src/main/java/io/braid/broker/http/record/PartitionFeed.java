@@ -55,6 +55,8 @@ final class PartitionFeed implements EventFeed {
 
     @Override
     public void addPosition(EventChunk chunk) {
+        unsent.forEach(chunk::addWarning); // A client that reconnects with the position would not get them.
+        unsent = Set.of();
         Map<Integer, Long> offsets = offsetsOf(start);
         chunk.addPosition(query.epochs().offsetsText(offsets) + query.epochs().text(start), offsets);
     }

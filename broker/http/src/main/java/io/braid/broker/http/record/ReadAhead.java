@@ -22,7 +22,7 @@ final class ReadAhead {
     private static final int KEEP_SECONDS = 5;
 
     private static final List<String> SHAPING_PARAMETERS = RecordQuery.PARAMETERS.stream()
-            .filter(name -> !Set.of("from", "limit", "maxBytes").contains(name))
+            .filter(name -> !Set.of("from", "until", "limit", "maxBytes").contains(name))
             .toList();
 
     /**

@@ -6,9 +6,11 @@ import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.json.Fields;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -27,14 +29,15 @@ final class RecordEventStream {
     private final Lease memory;
     private final EventFeed feed;
     private final EventStream stream;
-    private final Runnable check;
+    private final Supplier<Set<ScanWarning>> check;
     private final boolean explainsEnd;
 
     /**
-     * @param check throws an {@link HttpError} if the stream must end; runs before each chunk
+     * @param check throws an {@link HttpError} if the stream must end, and otherwise returns new warnings; runs before each chunk
      * @param explainsEnd whether the last event has the error, which the client otherwise receives when it reconnects
      */
-    RecordEventStream(Call call, EventFeed feed, EventStream stream, Runnable check, boolean explainsEnd) {
+    RecordEventStream(
+            Call call, EventFeed feed, EventStream stream, Supplier<Set<ScanWarning>> check, boolean explainsEnd) {
         this.client = call.client();
         this.memory = call.memory();
         this.feed = feed;
@@ -57,7 +60,10 @@ final class RecordEventStream {
             return;
         }
         try {
-            check.run();
+            Set<ScanWarning> warnings = check.get();
+            if (!warnings.isEmpty()) {
+                var unused = stream.send(EventChunk.withoutId("warnings", ScanWarning.fields(warnings)));
+            }
         } catch (HttpError e) {
             end(stream, e, explainsEnd);
             return;

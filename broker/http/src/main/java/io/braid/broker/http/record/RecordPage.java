@@ -10,13 +10,24 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** Collects the records of one response. For {@code last:N}, it keeps the newest. Used by one thread at a time. */
 final class RecordPage {
-    /** The part of the topic that a read has searched. */
-    record Coverage(long scannedBytes, long scannedRecords, boolean start, boolean end, Set<ScanWarning> warnings) {}
+    /**
+     * The part of the topic that a read has searched.
+     *
+     * @param ends the high watermarks of the partitions or scanned shards, as far as they are known
+     */
+    record Coverage(
+            long scannedBytes,
+            long scannedRecords,
+            boolean start,
+            boolean end,
+            Set<ScanWarning> warnings,
+            Map<Integer, Long> ends) {}
 
     private final RecordQuery query;
     private final Lease memory;
@@ -65,9 +76,10 @@ final class RecordPage {
         if (query.epochs().truncated()) {
             warnings.add(ScanWarning.LOG_TRUNCATED);
         }
-        if (query.keyErased()) {
-            warnings.add(ScanWarning.KEY_ERASED);
-        }
+        query.startWarning().ifPresent(warnings::add);
+        Map<Integer, Long> ends =
+                new TreeMap<>(warnings.contains(ScanWarning.OPEN_TRANSACTION) ? coverage.ends() : Map.of());
+        ends.replaceAll(query.until()::getOrDefault);
         Fields page = Fields.of(
                         "records", ResponseBuffer.embedded(out -> RecordJson.write(out, records, query.format())))
                 .with("next", next)
@@ -78,7 +90,8 @@ final class RecordPage {
                 .with("unevaluated", query.filter().drainUnevaluated().map(RecordJson::of))
                 .with("start", coverage.start())
                 .with("end", coverage.end())
-                .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings));
+                .withIf(!warnings.isEmpty(), "warnings", ScanWarning.fields(warnings))
+                .withIf(!ends.isEmpty(), "until", ends.isEmpty() ? "" : PackedPositions.text(ends));
         return Response.records(out -> out.putJson(page), memory::growTo);
     }
 

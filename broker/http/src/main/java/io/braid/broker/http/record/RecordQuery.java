@@ -29,7 +29,8 @@ import java.util.regex.Pattern;
  * @param limit the maximum number of records
  * @param maxBytes the maximum number of bytes to read from the logs
  * @param maxValue the size in bytes at which keys, values and header values are truncated
- * @param keyErased whether the start is a history's cursor from before an erasure of its key
+ * @param until the ends from an earlier page, beyond which an open transaction causes no warning
+ * @param startWarning see {@link StartWarnings}
  */
 record RecordQuery(
         RangeSet selection,
@@ -41,11 +42,13 @@ record RecordQuery(
         int limit,
         int maxBytes,
         int maxValue,
-        boolean keyErased) {
+        Map<Integer, Long> until,
+        Optional<ScanWarning> startWarning) {
     /** The query parameters of both paged reads and event streams. */
     static final Set<String> PARAMETERS = Set.of(
             "partition",
             "from",
+            "until",
             "key",
             "value",
             "header",
@@ -95,6 +98,8 @@ record RecordQuery(
     /** The issuer of a start position. */
     enum Origin {
         TOPIC,
+        /** A client that has read nothing, and needs every record that was ever written. */
+        BEGINNING,
         /** A read of a key's history, whose cursor omits the partitions that cannot have the key. */
         HISTORY,
         /** The source of a link. */
@@ -124,16 +129,18 @@ record RecordQuery(
 
         /** Returns the warnings for a read that starts at other offsets. A cursor omits offset 0. */
         Set<ScanWarning> warningsAt(Map<Integer, Long> actual) {
-            long omitted = origin == Origin.HISTORY || positions().isEmpty() ? Long.MAX_VALUE : 0;
+            long omitted = origin == Origin.HISTORY || (positions().isEmpty() && origin != Origin.BEGINNING)
+                    ? Long.MAX_VALUE
+                    : 0;
             return actual.entrySet().stream()
                             .anyMatch(at -> positions().getOrDefault(at.getKey(), omitted) < at.getValue())
                     ? Set.of(ScanWarning.RECORDS_DELETED)
                     : Set.of();
         }
 
-        /** Returns whether the client has sent a cursor of this cluster, so that it is not new even at offset 0. */
+        /** Returns whether the client misses deleted records even at offset 0. */
         boolean resumes() {
-            return kind == StartKind.POSITIONS && !fromSource();
+            return origin == Origin.BEGINNING || (kind == StartKind.POSITIONS && !fromSource());
         }
 
         /** Returns whether a scan starts over instead of at this position. */
@@ -214,13 +221,13 @@ record RecordQuery(
             case OFFSETS -> new Start(StartKind.POSITIONS, 0, cursor, Origin.TOPIC);
             case OTHER -> {
                 Start named = named(call, TopicTag.strip(given), partitions);
-                yield new Start(named.kind(), named.number(), cursor, Origin.TOPIC);
+                yield new Start(named.kind(), named.number(), cursor, named.origin());
             }
         };
         Start start = switch (tag.originOf(cursor)) {
             case DELETED_TOPIC -> new Start(StartKind.EARLIEST, 0, Cursor.START, Origin.DELETED_TOPIC);
             case SOURCE -> inTopic.get().ofSource();
-            case TOPIC, HISTORY -> inTopic.get();
+            case TOPIC, BEGINNING, HISTORY -> inTopic.get();
         };
         int usual = start.kind() == StartKind.LAST ? (int) start.number() : 100;
         return new RecordQuery(
@@ -235,11 +242,13 @@ record RecordQuery(
                 wholeValues
                         ? query.number("maxValue", Fetched.MAX_BYTES, 0, Fetched.MAX_BYTES)
                         : query.number("maxValue", DEFAULT_VALUE_BYTES, 0, MAX_VALUE_BYTES),
-                false);
+                Positions.parse(query.text("until", "")),
+                Optional.empty());
     }
 
-    RecordQuery withKeyErased(boolean erased) {
-        return new RecordQuery(selection, start, tag, epochs, filter, format, limit, maxBytes, maxValue, erased);
+    RecordQuery withStartWarning(ScanWarning warning) {
+        return new RecordQuery(
+                selection, start, tag, epochs, filter, format, limit, maxBytes, maxValue, until, Optional.of(warning));
     }
 
     RecordQuery inPartition(int partition) {
@@ -250,7 +259,8 @@ record RecordQuery(
     }
 
     private RecordQuery with(RangeSet partitions, Start from, CursorEpochs checked) {
-        return new RecordQuery(partitions, from, tag, checked, filter, format, limit, maxBytes, maxValue, keyErased);
+        return new RecordQuery(
+                partitions, from, tag, checked, filter, format, limit, maxBytes, maxValue, until, startWarning);
     }
 
     /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */
@@ -274,8 +284,13 @@ record RecordQuery(
     /** Returns whether a query is short enough to parse on the event loop. */
     static boolean isShort(Query query) {
         return query.text("partition", "").length() < 256
-                && query.text("from", "").length() < 1024
+                && query.text("from", "").length() + query.text("until", "").length() < 1024
                 && RecordFilter.expression(query).isEmpty();
+    }
+
+    /** Returns whether the client needs the records from an offset of a partition, or from a log-wide offset of a scanned shard. */
+    boolean awaits(int lane, long offset) {
+        return offset < until.getOrDefault(lane, Long.MAX_VALUE);
     }
 
     /** Returns whether the read scans shards instead of fetching partitions. */
@@ -318,6 +333,9 @@ record RecordQuery(
         if (from.equals("earliest")) {
             return Start.at(StartKind.EARLIEST, 0);
         }
+        if (from.equals("beginning")) {
+            return new Start(StartKind.EARLIEST, 0, Cursor.START, Origin.BEGINNING);
+        }
         if (from.equals("latest")) {
             return Start.at(StartKind.LATEST, 0);
         }
@@ -339,7 +357,7 @@ record RecordQuery(
             return Start.at(StartKind.OFFSET, Long.parseLong(from));
         }
         throw HttpError.invalid("invalid from=" + from
-                + "; use earliest, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, time:15m, last:1 to last:"
+                + "; use earliest, beginning, latest, an offset, time:2026-12-31T23:59:59Z, time:MILLISECONDS, time:15m, last:1 to last:"
                 + MAX_LIMIT + ", or positions such as 0:17,3:5");
     }
 }

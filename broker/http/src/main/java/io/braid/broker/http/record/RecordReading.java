@@ -57,8 +57,8 @@ final class RecordReading {
     private boolean fromStart;
     private boolean overQuota;
     private boolean atCorruption;
-    /** Whether an open transaction hides records after the end of a partition. */
-    private boolean heldBack;
+    /** Exceeds the end of a partition in which an open transaction hides records. */
+    private final Map<Integer, Long> highWatermarks = new TreeMap<>();
 
     private final Set<ScanWarning> warnings = EnumSet.noneOf(ScanWarning.class);
 
@@ -152,7 +152,7 @@ final class RecordReading {
                         && fetched.logStart() >= 0
                         && fetched.logStart() <= offset;
                 fromStart &= fetched.logStart() == offset;
-                heldBack |= fetched.heldBack();
+                highWatermarks.put(fetched.partition(), fetched.highWatermark());
                 merge.extend(fetched.partition(), fetched.end());
             }
             if (!intact) {
@@ -180,7 +180,7 @@ final class RecordReading {
         if (ends.size() < from.size() || RecordSource.isWithheld(all, from)) {
             return resolveAndRead();
         }
-        heldBack = all.stream().anyMatch(Fetched::heldBack);
+        all.forEach(fetched -> highWatermarks.put(fetched.partition(), fetched.highWatermark()));
         merge = new RecordMerge(from, ends);
         nextBytes = 2 * FIRST_BYTES;
         List<Fetched> found = all.stream().filter(one -> one.sizeBytes() > 0).toList();
@@ -217,10 +217,9 @@ final class RecordReading {
                 : source.highWatermarks(query.partitions()).thenCompose(this::readRange));
     }
 
-    private CompletableFuture<Response> readRange(Map<Integer, Long> highWatermarks) {
+    private CompletableFuture<Response> readRange(Map<Integer, Long> knownEnds) {
+        highWatermarks.putAll(knownEnds);
         return range(source, query.start(), query.partitions()).thenCompose(range -> {
-            heldBack = range.ends().entrySet().stream()
-                    .anyMatch(end -> end.getValue() < highWatermarks.getOrDefault(end.getKey(), 0L));
             fromStart = range.fromStart();
             warnings.addAll(query.start().warningsAt(range.from()));
             merge = new RecordMerge(range.from(), range.ends());
@@ -403,16 +402,21 @@ final class RecordReading {
         return hasRoom && merge.heldBytes() <= maxHeldBytes() && decoder.hasTime();
     }
 
+    private boolean isHeldBack(int partition, long end) {
+        return end < highWatermarks.getOrDefault(partition, 0L) && query.awaits(partition, end);
+    }
+
     private CompletableFuture<Response> toResponse() {
         Map<Integer, Long> next = merge.positions();
         String epochs = query.epochs().suffix(next);
         if (losses.entrySet().stream().anyMatch(loss -> next.get(loss.getKey()) > loss.getValue())) {
             warnings.add(ScanWarning.RECORDS_LOST);
         }
-        if (heldBack && merge.atEnd()) {
+        if (merge.atEnd() && next.entrySet().stream().anyMatch(at -> isHeldBack(at.getKey(), at.getValue()))) {
             warnings.add(ScanWarning.OPEN_TRANSACTION);
         }
-        var coverage = new RecordPage.Coverage(scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings);
+        var coverage = new RecordPage.Coverage(
+                scannedBytes, scannedRecords, fromStart, merge.atEnd(), warnings, highWatermarks);
         // An ETag has the epoch of its page's last record, which may precede the last fetched batch.
         int epoch = source.topic().isView() || (continued != null && epochChanged) ? -1 : lastEpoch;
         if (continued != null) {

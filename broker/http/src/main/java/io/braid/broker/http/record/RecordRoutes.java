@@ -107,7 +107,8 @@ public final class RecordRoutes {
         if (given.start().origin() == RecordQuery.Origin.DELETED_TOPIC) {
             throw TopicTag.recreated(topic.name());
         }
-        return HistoryCursors.checkErasure(call, cluster, topic, given)
+        return new StartWarnings(call, cluster, new RecordSource(call.client(), topic), given)
+                .run()
                 .thenCompose(marked -> marked.checked(query -> readPage(call, topic, query)));
     }
 

@@ -7,6 +7,7 @@ import io.braid.broker.reader.Fetched;
 import io.braid.image.TopicImage;
 import io.braid.protocol.CopiedEndQuery;
 import io.braid.protocol.ViewQuery;
+import io.braid.protocol.fetch.GivenUpTag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -125,6 +126,15 @@ public record RecordSource(Client client, TopicImage topic) {
                 partitions,
                 partition -> CopiedEndQuery.addTo(partition.setTimestamp(LATEST)),
                 response -> OptionalLong.of(CopiedEndQuery.isIn(response) ? response.offset() : 0));
+    }
+
+    /** Returns the last offset that a forced election has given up, for each partition that has one. */
+    CompletableFuture<Map<Integer, Long>> lastGivenUp(Collection<Integer> partitions) {
+        return listOffsets(
+                partitions,
+                partition -> GivenUpTag.add(partition.setTimestamp(EARLIEST), 0),
+                response ->
+                        GivenUpTag.in(response) < 0 ? OptionalLong.empty() : OptionalLong.of(GivenUpTag.in(response)));
     }
 
     /** Counts the records in each partition of a view. Omits partitions whose leader is too old to support this. */

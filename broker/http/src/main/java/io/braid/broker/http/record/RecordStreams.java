@@ -115,7 +115,15 @@ record RecordStreams(
         UnaryOperator<RecordQuery> confined = any -> home.isPresent() ? any.inPartition(home.getAsInt()) : any;
         RecordQuery query = confined.apply(given);
         boolean recreated = query.start().origin() == RecordQuery.Origin.DELETED_TOPIC;
-        Runnable check = () -> {
+        ErasureNotices erasures = new ErasureNotices(
+                topic,
+                new KeyFilters(call, cluster, source, query, decoder).storedKey(),
+                cluster.image().erasures());
+        Set<ScanWarning> missed = query.start().origin() == RecordQuery.Origin.TOPIC
+                        && query.start().kind() != RecordQuery.StartKind.CURSOR
+                ? erasures.missedAt(query.start().positions())
+                : Set.of();
+        Supplier<Set<ScanWarning>> check = () -> {
             authorize(caller, topic);
             TopicImage now = cluster.image()
                     .topic(topic.id())
@@ -127,6 +135,7 @@ record RecordStreams(
                         "PARTITIONS_CHANGED",
                         "the partitions of topic " + topic.name() + " have changed; reconnect with the last event id");
             }
+            return erasures.poll(cluster.image().erasures());
         };
         Function<String, CompletableFuture<Opened>> reopen = id -> call.client()
                 .offLoop(() -> openFeed(
@@ -134,7 +143,8 @@ record RecordStreams(
                         source,
                         confined.apply(RecordQuery.of(call, cluster, topic, Optional.of(id), forApplications)),
                         decoder));
-        CompletableFuture<Opened> opening = HistoryCursors.checkErasure(call, cluster, topic, query)
+        CompletableFuture<Opened> opening = new StartWarnings(call, cluster, source, query)
+                .run()
                 .thenCompose(marked -> openFeed(call, source, marked, decoder));
         return opening.thenApply(opened -> stream -> {
             EventFeed feed = new CheckedFeed(opened, reopen);
@@ -143,9 +153,8 @@ record RecordStreams(
             if (recreated) {
                 first.addWarning(ScanWarning.TOPIC_RECREATED);
             }
-            if (opened.query().keyErased()) {
-                first.addWarning(ScanWarning.KEY_ERASED);
-            }
+            opened.query().startWarning().ifPresent(first::addWarning);
+            missed.forEach(first::addWarning);
             feed.addPosition(first);
             new RecordEventStream(call, feed, stream, check, forApplications).start(first);
         });

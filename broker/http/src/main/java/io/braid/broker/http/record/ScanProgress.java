@@ -41,9 +41,9 @@ final class ScanProgress {
         this.decoder = decoder;
         this.fromMs = cursor.fromMs();
         for (int shard : source.shards()) {
-            shards.put(shard, new ShardLane(ShardProgress.at(ShardPosition.start(shard))));
+            shards.put(shard, newLane(ShardProgress.at(ShardPosition.start(shard))));
         }
-        cursor.shards().forEach(shard -> shards.replace(shard.position().shard(), new ShardLane(shard)));
+        cursor.shards().forEach(shard -> shards.replace(shard.position().shard(), newLane(shard)));
         RangeSet selection = source.selected();
         cursor.offsets().forEach((partition, offset) -> {
             if (selection.contains(partition)) {
@@ -55,6 +55,17 @@ final class ScanProgress {
         if (query.start().repeatsInScan()) {
             warn(ScanWarning.RECORDS_REPEATED);
         }
+    }
+
+    private ShardLane newLane(ShardProgress from) {
+        return new ShardLane(from, offset -> query.awaits(from.position().shard(), offset));
+    }
+
+    /** Returns the log-wide end of each shard that has responded. */
+    Map<Integer, Long> ends() {
+        Map<Integer, Long> ends = new TreeMap<>();
+        shards.forEach((shard, lane) -> lane.endOffset().ifPresent(end -> ends.put(shard, end)));
+        return ends;
     }
 
     Collection<ShardLane> shards() {
@@ -167,7 +178,8 @@ final class ScanProgress {
     /** Returns the warnings since the start of this scan, and the obstacles that it currently waits for. */
     Set<ScanWarning> warnings() {
         Set<ScanWarning> all = EnumSet.copyOf(warnings);
-        lanes().filter(Lane::isEmpty).forEach(lane -> lane.obstacle().ifPresent(all::add));
+        lanes().filter(lane -> lane.isEmpty() && !(lane instanceof ShardLane shard && shard.isHeldBeyondInterest()))
+                .forEach(lane -> lane.obstacle().ifPresent(all::add));
         return all;
     }
 

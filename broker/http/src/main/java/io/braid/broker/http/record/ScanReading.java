@@ -102,7 +102,8 @@ final class ScanReading {
                 progress.scannedRecords(),
                 start.isStart(),
                 progress.lanes().allMatch(Lane::atEnd),
-                progress.warnings());
+                progress.warnings(),
+                progress.ends());
         return CompletableFuture.completedFuture(page.toResponse(Map.of(), progress.cursorText(), coverage));
     }
 }

@@ -16,6 +16,7 @@ enum ScanWarning {
     RECORDS_LOST("The read passes offsets whose records may have been lost, and given up in a forced election."),
     HISTORY_PARTIAL("Older records were deleted or lost, and some may have had the key."),
     KEY_ERASED("The key's records before the cursor were erased, or have all expired."),
+    RECORDS_ERASED("Keys were erased without tombstones, so records that were read earlier may no longer exist."),
     LOG_TRUNCATED("A log was truncated, so some records that were read earlier may no longer exist."),
     TOPIC_MISSING("The topic does not exist. Its records follow when it is created."),
     TOPIC_RECREATED(

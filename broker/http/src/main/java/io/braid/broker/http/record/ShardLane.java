@@ -1,12 +1,15 @@
 package io.braid.broker.http.record;
 
 import io.braid.protocol.cursor.ShardProgress;
+import io.braid.protocol.records.BatchHeader;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 
 /**
  * A scan's progress in one shard. It stops before a batch of an open transaction, because a cursor has no room for the
@@ -15,6 +18,7 @@ import java.util.Optional;
 final class ShardLane extends Lane {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
+    private final LongPredicate awaited;
     private ShardProgress cursor;
     /** The position of the next request. It is ahead of the cursor during the search for the mark. */
     private ShardPosition requested;
@@ -22,8 +26,12 @@ final class ShardLane extends Lane {
     private ShardPosition received;
 
     private long endOffset = UNKNOWN;
+    /** A lower bound of the log-wide offset of the first batch that the last response could not deliver. */
+    private long stableEnd;
 
-    ShardLane(ShardProgress cursor) {
+    /** @param awaited tests whether the client needs the records from a log-wide offset, even if a transaction hides them */
+    ShardLane(ShardProgress cursor, LongPredicate awaited) {
+        this.awaited = awaited;
         this.cursor = cursor;
         this.requested = cursor.position();
         this.received = requested;
@@ -58,11 +66,14 @@ final class ShardLane extends Lane {
 
     private List<Batch> stableBatches(ScannedBatches scanned) {
         List<Batch> batches = new ArrayList<>();
+        stableEnd = requested.offset();
         scanned.forEach((partition, kind, firstOffset, bytes) -> {
             if (kind == ScannedBatches.Kind.UNSTABLE) {
                 setObstacle(Optional.of(ScanWarning.OPEN_TRANSACTION));
             } else if (obstacle().isEmpty()) {
-                batches.add(Batch.of(partition, bytes, firstOffset, kind == ScannedBatches.Kind.READABLE));
+                Batch batch = Batch.of(partition, bytes, firstOffset, kind == ScannedBatches.Kind.READABLE);
+                batches.add(batch);
+                stableEnd += Math.min(BatchHeader.count(bytes, 0), batch.end() - firstOffset);
             }
         });
         return batches;
@@ -117,6 +128,16 @@ final class ShardLane extends Lane {
 
     @Override
     boolean atEnd() {
-        return isEmpty() && cursor.position().offset() >= endOffset;
+        return isEmpty() && (cursor.position().offset() >= endOffset || isHeldBeyondInterest());
+    }
+
+    /** Returns whether an open transaction hides only records that the client does not wait for. */
+    boolean isHeldBeyondInterest() {
+        return obstacle().equals(Optional.of(ScanWarning.OPEN_TRANSACTION)) && !awaited.test(stableEnd);
+    }
+
+    /** Returns the log-wide end that the first response reported. */
+    OptionalLong endOffset() {
+        return endOffset == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(endOffset);
     }
 }

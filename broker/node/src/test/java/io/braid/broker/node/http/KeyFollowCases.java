@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cursor of a history and the id of an event are interchangeable. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -168,6 +169,80 @@ abstract class KeyFollowCases extends KeyCases {
                 }
                 awaitValues(unaffected, "new");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void openStreamReportsAnErasureWithoutATombstone(int partitions) throws Exception {
+        String name = "live-erased-" + partitions;
+        String topic = create(name, partitions, PLACED);
+        String records = topic + "/records?key=a*&exactKey=true";
+        append(topic, "old");
+        ok(http.post(topic + "/keys/b", "{'value': 'old'}"));
+        try (var erased = new RecordStreamFollower(listeners.get(1), records);
+                var other = new RecordStreamFollower(listeners.get(1), topic + "/records?key=b&exactKey=true");
+                var all = new RecordStreamFollower(http, topic + "/records")) {
+            awaitValues(erased, "old");
+            awaitValues(other, "old");
+            awaitValues(all, "old", "old");
+            String id = erased.lastId();
+            assertThat(http.post("/v1/erasures", "{'topic': '" + name + "', 'keys': ['a*']}")
+                            .status())
+                    .isEqualTo(202);
+            try (var resumed = new RecordStreamFollower(listeners.get(1), records, id)) {
+                Waits.await("the resumed stream warns").until(resumed::warnings, List.of("KEY_ERASED")::equals);
+            }
+            append(topic, "new");
+            ok(http.post(topic + "/keys/b", "{'value': 'new'}"));
+
+            Waits.await("the records arrive")
+                    .until(() -> erased.records().size() == 2 && all.records().size() == 4);
+            assertThat(erased.warnings()).containsExactly("KEY_ERASED");
+            assertThat(all.warnings()).containsExactly("RECORDS_ERASED");
+            awaitValues(other, "old", "new");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 40, 300})
+    void readFromTheBeginningReportsDeletedRecords(int partitions) throws Exception {
+        String records = create("beginning-" + partitions, partitions, "") + "/records";
+        for (String value : List.of("deleted", "kept")) {
+            ok(http.post(records, "{'value': '" + value + "', 'partition': " + (partitions - 1) + "}"));
+        }
+        assertThat(ok(http.get(records + "?from=beginning")).has("warnings")).isFalse();
+        ok(http.send("DELETE", records + "?before=1&partition=" + (partitions - 1), ""));
+
+        assertThat(ok(http.get(records + "?from=earliest")).has("warnings")).isFalse();
+        assertThat(ok(http.get(records + "?from=beginning")).findValuesAsText("code"))
+                .containsExactly("RECORDS_DELETED");
+        try (var follower = new RecordStreamFollower(listeners.get(1), records + "?from=beginning")) {
+            Waits.await("the record arrives").until(() -> values(follower.records()), List.of("kept")::equals);
+            assertThat(follower.warnings()).containsExactly("RECORDS_DELETED");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300})
+    void readWithUntilIgnoresLaterTransactions(int partitions) throws Exception {
+        String name = "overlap-" + partitions;
+        String records = create(name, partitions, "") + "/records";
+        String rest;
+        try (var first = openTransaction(name, "b", "first")) {
+            JsonNode held = ok(http.get(records));
+            rest = records + "?from=" + held.get("cursor").asText() + "&until="
+                    + held.get("until").asText();
+            assertThat(ok(http.get(rest)).findValuesAsText("code")).containsExactly("OPEN_TRANSACTION");
+            first.commitTransaction();
+        }
+        try (var second = openTransaction(name, "b", "second")) {
+            Waits.await("the read ends").until(() -> !ok(http.get(rest)).has("warnings"));
+            JsonNode last = ok(http.get(rest));
+            assertThat(values(last.get("records"))).containsExactly("first");
+            assertThat(last.get("end").asBoolean()).isTrue();
+            assertThat(http.get(records).text()).contains("OPEN_TRANSACTION");
+            second.abortTransaction();
         }
     }
 
