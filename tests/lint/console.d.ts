@@ -361,6 +361,22 @@ declare namespace Api {
     end: boolean;
   }
 
+  interface KeyPage {
+    keys: { key: Value; latest?: TopicRecord }[];
+    next?: string;
+    partial?: boolean;
+  }
+
+  interface History {
+    records: TopicRecord[];
+    cursor: string;
+    end: boolean;
+    erased?: boolean;
+    logTruncated?: boolean;
+    partial?: boolean;
+    openTransaction?: boolean;
+  }
+
   interface GroupPage extends Page {
     groups: { id: string; type: string; state: string; members?: number; lag?: number; lagIsPartial?: boolean }[];
   }

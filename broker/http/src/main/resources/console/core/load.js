@@ -1,5 +1,5 @@
 /** Loads data from the REST API, and refreshes it while the browser tab is visible. */
-import { get, toFailure } from './api.js';
+import { call, toFailure } from './api.js';
 import { useEffect, useState } from './elements.js';
 
 /** @import { Failure } from './api.js' */
@@ -32,10 +32,12 @@ const whenVisible = () =>
  * @template T
  * @param {string | undefined} path the resource, or undefined to load nothing
  * @param {number} refreshMs the refresh interval, or 0 to load once
+ * @param {object} [body] makes the request a POST, for a read whose arguments do not fit in a URL
  * @returns {Loaded<T>}
  */
-export function useLoad(path, refreshMs = 0) {
-  const [state, setState] = useState(/** @type {{ path?: string, data?: T, failure?: Failure }} */ ({}));
+export function useLoad(path, refreshMs = 0, body = undefined) {
+  const request = `${path} ${JSON.stringify(body)}`;
+  const [state, setState] = useState(/** @type {{ request?: string, data?: T, failure?: Failure }} */ ({}));
   const [reloads, setReloads] = useState(0);
   useEffect(() => {
     if (!path) {
@@ -51,9 +53,9 @@ export function useLoad(path, refreshMs = 0) {
     const load = async () => {
       try {
         /** @type {T} */
-        const data = await get(path, controller.signal);
+        const data = await call(body ? 'POST' : 'GET', path, { body, signal: controller.signal });
         if (!controller.signal.aborted) {
-          setState({ path, data });
+          setState({ request, data });
           if (refreshMs > 0) {
             schedule(refreshMs);
           }
@@ -61,7 +63,7 @@ export function useLoad(path, refreshMs = 0) {
       } catch (error) {
         if (!controller.signal.aborted) {
           const failure = toFailure(error);
-          setState((old) => ({ path, data: failure.retriable && old.path === path ? old.data : undefined, failure }));
+          setState((old) => ({ request, data: failure.retriable && old.request === request ? old.data : undefined, failure }));
           if (failure.retriable) {
             schedule(RETRY_MS);
           }
@@ -73,7 +75,7 @@ export function useLoad(path, refreshMs = 0) {
       controller.abort();
       clearTimeout(timer);
     };
-  }, [path, refreshMs, reloads]);
-  const { data, failure } = state.path === path ? state : {};
+  }, [request, refreshMs, reloads]);
+  const { data, failure } = state.request === request ? state : {};
   return { data, failure, reload: () => setReloads((old) => old + 1) };
 }

@@ -7,8 +7,15 @@ import { parseSettings } from '../parts/settings.js';
 import { toast } from '../parts/toast.js';
 import { FormDialog } from '../parts/dialog.js';
 
+const PARTITIONERS = [
+  ['murmur2', 'Java, franz-go'],
+  ['crc32', 'librdkafka'],
+  ['fnv1a', 'Sarama'],
+];
+
 export const CreateTopic = component((/** @type {{ prefix: string, onClose: () => void }} */ { prefix, onClose }) => {
   const [kind, setKind] = useState('topic');
+  const [keys, setKeys] = useState('');
   /** @param {Record<string, string>} fields */
   const create = async (fields) => {
     const name = fields.name.trim();
@@ -19,7 +26,7 @@ export const CreateTopic = component((/** @type {{ prefix: string, onClose: () =
             name,
             partitions: optionalNumber(fields.partitions),
             replicationFactor: optionalNumber(fields.replicationFactor),
-            settings: parseSettings(fields.settings),
+            settings: { ...(keys && { 'key.index': 'true', 'key.partitioner': keys }), ...parseSettings(fields.settings) },
           };
     await call('POST', url(['topics']), { body });
     toast(`${name} was created.`);
@@ -41,6 +48,15 @@ export const CreateTopic = component((/** @type {{ prefix: string, onClose: () =
       : [
           label('Partitions', input({ name: 'partitions', type: 'number', min: 1, placeholder: 'cluster default' })),
           label('Replication factor', input({ name: 'replicationFactor', type: 'number', min: 1, placeholder: 'cluster default' })),
+          label(
+            'Key index',
+            select(
+              { value: keys, onChange: (event) => setKeys(event.currentTarget.value) },
+              option({ value: '' }, 'Default: none, unless a rule or the cluster enables it'),
+              PARTITIONERS.map(([value, producers]) => option({ value }, `Index keys, placed by ${value} (${producers})`)),
+            ),
+          ),
+          keys && p({ class: 'hint' }, 'The index serves key listings, histories and conditional appends. The topic rejects records whose producer uses another partitioner.'),
           label('Settings, one per line', textarea({ name: 'settings', rows: 3, spellcheck: false, placeholder: 'retention.ms=7 days' })),
         ],
     p({ class: 'hint' }, 'From the command line: ', code(`bin/braid topics create NAME${kind === 'view' ? ' --view-of PREFIX' : ''}`)),

@@ -1,4 +1,4 @@
-/** One topic: a summary, and tabs for its records, partitions, consumers, settings and ACLs. Each tab has its own URL. */
+/** One topic: a summary, and tabs for its records, keys, partitions, consumers, settings and ACLs. Each tab has its own URL. */
 import { a, button, component, div, h1, nav, p, span, strong, useEffect, useState } from '../core/elements.js';
 import { close, go, link, replace } from '../core/router.js';
 import { call, url } from '../core/api.js';
@@ -13,6 +13,7 @@ import { SchemaFact, useTopicSchemas } from '../parts/topic-schemas.js';
 import { Acls } from './acls.js';
 import { DeleteRecords } from './delete-records.js';
 import { Records } from './records.js';
+import { Keys } from './keys.js';
 import { Partitions } from './partitions.js';
 import { TopicConsumers } from './groups.js';
 import { TopicSettings } from './topic-settings.js';
@@ -25,6 +26,7 @@ const REFRESH_MS = 10_000;
 /** @type {[id: string | undefined, title: string, content: typeof TopicSettings][]} */
 const TABS = [
   [undefined, 'Records', Records],
+  ['keys', 'Keys', Keys],
   ['partitions', 'Partitions', Partitions],
   ['consumers', 'Consumers', TopicConsumers],
   ['settings', 'Settings', TopicSettings],

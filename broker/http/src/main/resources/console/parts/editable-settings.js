@@ -1,8 +1,9 @@
 /** The effective configuration of a topic or group, with a form for overrides. */
-import { button, component, input, label, p, useState } from '../core/elements.js';
+import { button, component, input, label, p, textarea, useState } from '../core/elements.js';
+import { relink, replace } from '../core/router.js';
 import { withUnit } from '../core/units.js';
 import { toast } from './toast.js';
-import { Documentation, Settings } from './settings.js';
+import { Documentation, Settings, parseSettings } from './settings.js';
 import { FormDialog } from './dialog.js';
 
 /**
@@ -14,6 +15,9 @@ import { FormDialog } from './dialog.js';
  * @property {Ui.Query} query
  * @property {() => void} reload
  */
+
+/** The texts that a link can put into the form. An arbitrary one could trick a user into saving it. */
+const SUGGESTIONS = new Map([['index', 'key.index=true']]);
 
 export const EditableSettings = component((/** @type {Props} */ { name, source, alter, settings, query, reload }) => {
   const [editing, setEditing] = useState(/** @type {Api.Setting | undefined} */ (undefined));
@@ -29,13 +33,30 @@ export const EditableSettings = component((/** @type {Props} */ { name, source, 
     setEditing(undefined);
     reload();
   };
+  const closeForm = () => replace(relink({ add: '' }));
+  /** @param {Record<string, string>} fields */
+  const add = async (fields) => {
+    const changes = parseSettings(fields.settings);
+    if (await alter(changes)) {
+      toast(`${Object.keys(changes).join(', ')} of ${name} ${Object.keys(changes).length === 1 ? 'was' : 'were'} set.`);
+      closeForm();
+      reload();
+    }
+  };
   return [
     Settings({
       settings,
       query,
+      children: button({ type: 'button', onClick: () => replace(relink({ add: 1 })) }, 'Add settings'),
       action: (setting) =>
         !setting.readOnly && button({ type: 'button', class: 'quiet', 'aria-label': `Edit ${setting.key}`, onClick: () => setEditing(setting) }, 'Edit'),
     }),
+    query.add &&
+      FormDialog(
+        { title: `Add settings to ${name}`, label: 'Save', onClose: closeForm, onSubmit: add },
+        label('Settings, one per line', textarea({ name: 'settings', rows: 4, required: true, spellcheck: false, placeholder: 'key=value', defaultValue: SUGGESTIONS.get(query.add) })),
+        p({ class: 'hint' }, 'The settings take effect together, and replace any overrides with the same keys.'),
+      ),
     editing &&
       FormDialog(
         { title: editing.key, label: 'Save', onClose: () => setEditing(undefined), onSubmit: ({ value }) => save(editing.key, value) },

@@ -63,6 +63,9 @@ const previewValue = ({ value, size, truncated }) =>
 const previewDecoded = (decoded, raw) =>
   decoded?.content === undefined ? [raw, decoded && span({ class: 'absent' }, `, not decoded: ${decoded.error}`)] : preview(decoded.content);
 
+/** @param {Api.TopicRecord} record */
+export const ValuePreview = (record) => (record.displayValue ? preview(record.displayValue) : previewDecoded(record.decodedValue, previewValue(record)));
+
 /**
  * Opens a record, unless the user clicked a link or selected text.
  * @type {(href: string) => (event: MouseEvent) => void}
@@ -88,7 +91,7 @@ export const RecordTable = ({ records, hrefOf, topic }) =>
           th({ scope: 'row', class: 'position' }, a({ href, title: 'partition:offset' }, position)),
           namesSources(topic) && td({ class: 'key' }, sourceTopic(record)),
           td({ class: 'key' }, record.displayKey ? preview(record.displayKey) : previewDecoded(record.decodedKey, preview(record.key))),
-          td({ class: 'value' }, record.displayValue ? preview(record.displayValue) : previewDecoded(record.decodedValue, previewValue(record))),
+          td({ class: 'value' }, ValuePreview(record)),
         );
       }),
     ),

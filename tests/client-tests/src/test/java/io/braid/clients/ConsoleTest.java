@@ -423,6 +423,64 @@ class ConsoleTest {
     }
 
     @Test
+    void indexedTopicListsItsKeysAndShowsTheirHistories() throws Exception {
+        browser.go("topics?create=1");
+        browser.type("Name", "ledger");
+        browser.type("Partitions", "3");
+        browser.select("Key index", "Index keys, placed by murmur2");
+        browser.click("Create");
+        browser.click("Keys");
+        browser.awaitText("There are no keys yet");
+
+        write("ledger", "ann", IntStream.range(0, 51).mapToObj(i -> "event " + i).toArray(String[]::new));
+        write("ledger", MARKUP, "marked");
+        write("ledger", "gone", "opened", null);
+        send("POST", "topics/ledger/records", "{'key': {'base64': '/w=='}, 'value': 'of a binary key'}");
+        browser.type("Key starts with", "a");
+        awaitRows("ann");
+        browser.awaitText("event 50");
+        browser.click("ann");
+        browser.awaitText("event 49");
+        browser.click("Next");
+        browser.awaitTexts("td.value", "event 50");
+        checkLayout("history");
+        browser.check("Newest first");
+        browser.click("Next");
+        browser.awaitTexts("td.value", "event 0");
+
+        browser.click("All keys");
+        awaitRows(MARKUP, "ann", "/w==");
+        checkLayout("keys");
+        browser.click("/w==");
+        browser.awaitTexts("td.value", "of a binary key");
+        browser.click("All keys");
+        browser.type("Exact key", "gone", Keys.ENTER);
+        browser.awaitTexts("td.value", "opened", "null (tombstone)");
+
+        send("DELETE", "topics/ledger/records?before=latest", "");
+        browser.go("topics/ledger/keys?key=ann");
+        browser.awaitText("This history may be incomplete");
+    }
+
+    @Test
+    void settingsCanBeAddedToAnExistingTopic() {
+        write("unindexed", "k", "v");
+        browser.go("topics/unindexed/keys");
+        browser.click("enable the index");
+        browser.click("Save");
+        browser.awaitText("Key index");
+        browser.click("Add settings");
+        browser.type("Settings", "no.such.setting=1");
+        browser.click("Save");
+        browser.awaitText("no.such.setting");
+        browser.type("Settings", "retention.ms=4000 days\nkey.index.headers=customer");
+        browser.click("Save");
+        browser.awaitText("retention.ms, key.index.headers of unindexed were set");
+        browser.click("Keys");
+        awaitRows("k");
+    }
+
+    @Test
     void recordsCanBeDownloadedAndDeletedAndPartitionsAdded() {
         String large = "x".repeat(20_000);
         write("trimmed", "k", "a", large);
