@@ -2,6 +2,7 @@ package io.braid.protocol;
 
 import io.braid.protocol.fetch.CorruptionTag;
 import io.braid.protocol.fetch.GivenUpTag;
+import io.braid.protocol.group.CommitWait;
 import io.braid.protocol.keys.KeyCondition;
 import io.braid.protocol.keys.KeyPlacementTag;
 import io.braid.protocol.keys.KeyRequirement;
@@ -150,6 +151,7 @@ public class FrameReadable implements Readable {
                 || tag == CommandId.DIGEST_TAG
                 || tag == CorruptionTag.TAG
                 || tag == GivenUpTag.TAG
+                || tag == CommitWait.TAG
                 || tag == DeletionCondition.TAG
                 || tag == KeyPlacementTag.TAG
                 || tag == StreamStatus.TAG

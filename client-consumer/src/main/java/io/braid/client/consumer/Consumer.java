@@ -1,7 +1,9 @@
 package io.braid.client.consumer;
 
 import io.braid.client.MemberOffsets;
+import io.braid.client.network.Futures;
 import io.braid.client.routing.RoutingTable;
+import io.braid.protocol.group.GroupTargets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -113,6 +116,7 @@ public final class Consumer<K, V> implements AutoCloseable {
 
     private final LogOffsets logs;
     private final KeyHistories<K, V> histories;
+    private final GroupWaits groupWaits;
     private volatile PushDelivery<K, V> push; // null unless a handler is registered
 
     Consumer(ConsumerBuilder<K, V> builder) {
@@ -124,6 +128,7 @@ public final class Consumer<K, V> implements AutoCloseable {
         polling = new PollDelivery<>(parts, keys, values, interceptors);
         logs = new LogOffsets(parts);
         histories = new KeyHistories<>(parts, keys, values);
+        groupWaits = new GroupWaits(parts.cluster);
     }
 
     /**
@@ -521,6 +526,37 @@ public final class Consumer<K, V> implements AutoCloseable {
         return histories.keys(options.query(topic));
     }
 
+    /**
+     * Blocks until a consumer group has committed beyond some records, so that you can read your own writes from its
+     * projection. This consumer need not be a member. The wait needs DESCRIBE on the group and the topics.
+     *
+     * @param offsets the offset of a written record in each partition
+     * @param timeout may be zero. An unavailable coordinator can prolong the call by twice {@code requestTimeout}
+     * @throws TimeoutException if the group has not passed all records in time; it is safe to wait again
+     * @throws org.apache.kafka.common.errors.AuthorizationException if you lack a permission
+     * @throws IllegalArgumentException if an offset is negative
+     * @throws IllegalStateException if the consumer is closed, or if called on the client's event loop
+     */
+    public void awaitGroup(String group, Map<TopicPartition, Long> offsets, Duration timeout) {
+        parts.checkMayWait();
+        GroupTargets targets = new GroupTargets(group);
+        offsets.forEach((partition, offset) -> {
+            if (offset < 0) {
+                throw new IllegalArgumentException(
+                        "the offset of " + partition + " is " + offset + "; pass the offset of a written record");
+            }
+            targets.add(partition.topic(), Uuid.ZERO_UUID, partition.partition(), offset);
+        });
+        CompletableFuture<Void> wait =
+                groupWaits.start(group, targets, System.nanoTime() + SharedFetcher.nanos(timeout));
+        try {
+            Futures.await(wait, Long.MAX_VALUE, () -> "");
+        } catch (InterruptedException e) {
+            wait.cancel(false);
+            throw new InterruptException(e);
+        }
+    }
+
     // ---- metadata and log offsets
 
     /**
@@ -598,6 +634,7 @@ public final class Consumer<K, V> implements AutoCloseable {
             }
             parts.markClosed();
         }
+        groupWaits.close();
         Closing closing = new Closing(parts, Optional.ofNullable(push), selection);
         try {
             return closing.finish(System.nanoTime() + SharedFetcher.nanos(limit));

@@ -7,13 +7,13 @@ import static io.braid.cli.backup.BackupSupport.read;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.net.http.HttpHeaders;
 import io.braid.broker.NodeInternals;
 import io.braid.broker.node.TestHttpClient;
 import io.braid.broker.node.TestNode;
 import io.braid.cli.CommandLineRun;
 import io.braid.log.files.LogFiles;
 import java.io.IOException;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +51,14 @@ class LostSegmentTest {
     private TestNode start() throws Exception {
         return TestNode.start(
                 dir.resolve("data"),
-                BackupSupport.settings(store, "remote.storage.upload.interval.ms", "3600000", "shards.per.pool", "1", "stream.listener", "127.0.0.1:0"));
+                BackupSupport.settings(
+                        store,
+                        "remote.storage.upload.interval.ms",
+                        "3600000",
+                        "shards.per.pool",
+                        "1",
+                        "stream.listener",
+                        "127.0.0.1:0"));
     }
 
     /** Each start begins a segment. Returns the middle one. */
@@ -163,9 +170,12 @@ class LostSegmentTest {
         String offset = "-1";
         do {
             var request = streams.request("/v1/stream/t?offset=" + offset).build();
-            chunk = streams.client().send(request, HttpResponse.BodyHandlers.discarding()).headers();
+            chunk = streams.client()
+                    .send(request, HttpResponse.BodyHandlers.discarding())
+                    .headers();
             offset = chunk.firstValue("stream-next-offset").orElseThrow();
-        } while (chunk.firstValue("stream-partial").isEmpty() && chunk.firstValue("stream-up-to-date").isEmpty());
+        } while (chunk.firstValue("stream-partial").isEmpty()
+                && chunk.firstValue("stream-up-to-date").isEmpty());
         assertThat(chunk.firstValue("stream-partial")).contains("true");
     }
 

@@ -432,7 +432,10 @@ class ConsoleTest {
         browser.click("Keys");
         browser.awaitText("There are no keys yet");
 
-        write("ledger", "ann", IntStream.range(0, 51).mapToObj(i -> "event " + i).toArray(String[]::new));
+        write(
+                "ledger",
+                "ann",
+                IntStream.range(0, 51).mapToObj(i -> "event " + i).toArray(String[]::new));
         write("ledger", MARKUP, "marked");
         write("ledger", "gone", "opened", null);
         send("POST", "topics/ledger/records", "{'key': {'base64': '/w=='}, 'value': 'of a binary key'}");

@@ -9,6 +9,7 @@ import io.braid.broker.transaction.TransactionEnd;
 import io.braid.image.ClusterImage;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -30,13 +31,21 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
     private final Supplier<Uuid> ids;
 
     private final EndedTransactions ended;
+    private final Consumer<OffsetCommitted> commits;
     private int rebalances;
 
-    DecisionContext(GroupState state, ClusterImage image, long nowMs, Supplier<Uuid> ids, EndedTransactions ended) {
+    DecisionContext(
+            GroupState state,
+            ClusterImage image,
+            long nowMs,
+            Supplier<Uuid> ids,
+            EndedTransactions ended,
+            Consumer<OffsetCommitted> commits) {
         super(image, nowMs);
         this.state = state;
         this.ids = ids;
         this.ended = ended;
+        this.commits = commits;
     }
 
     public Optional<Group> group(String groupId) {
@@ -130,6 +139,7 @@ public final class DecisionContext extends DecisionBuilder<GroupRecord, GroupReq
             removeHeapOffsets(record.groupId(), record.topic());
         }
         write(record, memberId);
+        commits.accept(record);
     }
 
     /** Deletes a group's committed offsets for a topic, unless they are in the store. */

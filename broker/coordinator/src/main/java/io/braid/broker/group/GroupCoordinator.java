@@ -11,6 +11,7 @@ import io.braid.broker.transaction.Join;
 import io.braid.broker.transaction.Participant;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
+import io.braid.protocol.group.CommitWait;
 import io.braid.protocol.page.GroupMembersRequest;
 import io.braid.protocol.page.GroupsPageRequest;
 import io.braid.protocol.page.GroupsPageResponse;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
@@ -69,12 +71,15 @@ public final class GroupCoordinator {
     private final CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions;
     private final CoordinatorTopic offsetsTopic;
     private final GroupConfig config;
+    private final CommitSignals signals;
 
     GroupCoordinator(
             GroupService.Node node,
             CoordinatorPartitions<GroupCore, GroupRecord, GroupRequest> partitions,
             CoordinatorTopic offsetsTopic,
-            GroupConfig config) {
+            GroupConfig config,
+            CommitSignals signals) {
+        this.signals = signals;
         this.node = node;
         this.partitions = partitions;
         this.offsetsTopic = offsetsTopic;
@@ -159,6 +164,38 @@ public final class GroupCoordinator {
     public CompletableFuture<OffsetFetchResponseGroup> fetch(
             OffsetFetchRequestGroup request, RequestInfo from, Predicate<String> mayDescribe, boolean stable) {
         return partitions.call(reply -> new FetchOffsets(request, from, mayDescribe, stable, reply));
+    }
+
+    /** Repeats a {@link #fetch} once the offset of its first partition is beyond that of a wait, or the wait ends. */
+    public CompletableFuture<OffsetFetchResponseGroup> fetchAfter(
+            CommitWait wait, String groupId, Supplier<CompletableFuture<OffsetFetchResponseGroup>> fetch) {
+        return fetch.get().thenCompose(first -> {
+            if (!isBehind(first, wait)) {
+                return CompletableFuture.completedFuture(first);
+            }
+            var topic = first.topics().get(0);
+            CompletableFuture<Void> signal = signals.beyond(
+                    groupId, topic.name(), topic.partitions().get(0).partitionIndex(), wait.offset());
+            var unused = node.metadata().runtime().completeOnTimeout(signal, null, wait.waitMs());
+            // A commit may have preceded the signal's registration. Neither fetch may run within a decision.
+            return CompletableFuture.completedFuture(fetch)
+                    .thenComposeAsync(Supplier::get, node.workers().reading())
+                    .thenCompose(second -> isBehind(second, wait)
+                            ? signal.thenComposeAsync(
+                                    woken -> fetch.get(), node.workers().reading())
+                            : CompletableFuture.completedFuture(second))
+                    .whenComplete((response, failure) -> signal.complete(null));
+        });
+    }
+
+    private static boolean isBehind(OffsetFetchResponseGroup response, CommitWait wait) {
+        return wait.waitMs() > 0
+                && !response.topics().isEmpty()
+                && !response.topics().get(0).partitions().isEmpty()
+                && response.topics().get(0).partitions().get(0).committedOffset() <= wait.offset()
+                && response.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .allMatch(partition -> partition.errorCode() == Errors.NONE.code());
     }
 
     /**

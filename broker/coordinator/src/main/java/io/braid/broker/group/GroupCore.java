@@ -35,6 +35,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
     private final OffsetExpiry expiry;
     private final GroupCheckpoints checkpoints;
     private final IntConsumer rebalances;
+    private Consumer<OffsetCommitted> commits = record -> {};
     private long lastMs;
 
     /** @param rebalances receives the number of rebalances that a step completed, if any, for metrics */
@@ -50,6 +51,12 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
         this.state = new GroupState(protocols, config, memory, store);
         this.checkpoints = new GroupCheckpoints(state, new KafkaLayout(protocols));
         this.expiry = new OffsetExpiry(config);
+    }
+
+    /** Passes each offset that a later decision commits to a listener, which must not call this core. */
+    GroupCore notifying(Consumer<OffsetCommitted> listener) {
+        commits = listener;
+        return this;
     }
 
     @Override
@@ -203,7 +210,7 @@ public final class GroupCore implements CoordinatorCore<GroupRecord, GroupReques
 
     private DecisionContext newContext(ClusterImage image, long nowMs) {
         lastMs = Math.max(lastMs, nowMs);
-        return new DecisionContext(state, image, lastMs, ids, ended);
+        return new DecisionContext(state, image, lastMs, ids, ended, commits);
     }
 
     private Decision<GroupRecord, GroupRequest> done(DecisionContext context) {

@@ -86,8 +86,14 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
         GroupConfig config = config(node.values());
         RecordCodec codec = new RecordCodec(protocols, node.metadata()::image);
         MetadataSource metadata = node.metadata();
-        BiFunction<MemoryAccount, OffsetStore, GroupCore> cores = (account, store) ->
-                new GroupCore(protocols, config, runtime::randomUuid, account, store, node.events()::rebalanced);
+        CommitSignals signals = new CommitSignals();
+        BiFunction<MemoryAccount, OffsetStore, GroupCore> cores = (account, store) -> new GroupCore(
+                        protocols, config, runtime::randomUuid, account, store, node.events()::rebalanced)
+                .notifying(one -> signals.onCommit(
+                        one.groupId(),
+                        one.topic(),
+                        one.partition(),
+                        one.offset().offset()));
         followers = new FollowerCheckpoints(node, codec, cores, this::leaseFiles);
         partitions = new CoordinatorPartitions<>(
                 TOPIC,
@@ -111,7 +117,7 @@ public final class GroupService implements TransactionalOffsets, AutoCloseable {
                 node.values().get(CoordinatorKeys.OFFSETS_TOPIC_PARTITIONS),
                 node.values().get(CoordinatorKeys.OFFSETS_TOPIC_REPLICATION_FACTOR),
                 node.pools());
-        coordinator = new GroupCoordinator(node, partitions, offsetsTopic, config);
+        coordinator = new GroupCoordinator(node, partitions, offsetsTopic, config, signals);
         Executor readers = node.workers().reading();
         sweeper = new LagSweeper(
                 new LagSweep.Sources(coordinator::readRange, highWatermarks(), metadata::image, readers),

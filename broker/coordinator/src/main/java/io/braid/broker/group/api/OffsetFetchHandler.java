@@ -6,10 +6,12 @@ import io.braid.broker.group.GroupCoordinator;
 import io.braid.broker.handler.ChargedRows;
 import io.braid.broker.handler.ChargingHandler;
 import io.braid.broker.handler.ResponseMemory;
+import io.braid.protocol.group.CommitWait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -37,7 +39,14 @@ public record OffsetFetchHandler(GroupCoordinator groups, Authorizer authorizer)
         return ChargedRows.collect(
                         requestedGroups(version, request),
                         OffsetFetchRequestGroup::groupId,
-                        group -> fetch(caller, version, group, request.requireStable()),
+                        group -> {
+                            Supplier<CompletableFuture<OffsetFetchResponseGroup>> once =
+                                    () -> fetch(caller, version, group, request.requireStable());
+                            return CommitWait.in(group)
+                                    .filter(wait -> request.groups().size() == 1 && group.topics() != null)
+                                    .map(wait -> groups.fetchAfter(wait, group.groupId(), once))
+                                    .orElseGet(once);
+                        },
                         memory,
                         (short) Math.max(version, BATCHED_VERSION))
                 .thenApply(responses -> response(version, responses));

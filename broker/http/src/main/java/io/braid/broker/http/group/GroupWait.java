@@ -4,65 +4,43 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.Call;
-import io.braid.broker.http.api.Client;
 import io.braid.broker.http.api.Cluster;
 import io.braid.broker.http.api.HttpError;
 import io.braid.broker.http.api.Permission;
 import io.braid.broker.http.api.Route;
-import io.braid.broker.reader.PartitionId;
 import io.braid.image.TopicImage;
+import io.braid.protocol.group.GroupTargets;
 import io.braid.protocol.json.Fields;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** One request that waits until a consumer group has committed beyond some records. Used by one thread at a time. */
 public final class GroupWait {
-    private static final int FETCH_VERSION = 10;
     private static final int DEFAULT_WAIT_MS = 5_000;
     private static final int MAX_WAIT_MS = 30_000;
 
     /** The heap for a position, apart from its topic's name. */
     private static final int POSITION_BYTES = 256;
 
-    private record Target(String topic, long offset) {}
-
     private final Cluster cluster;
-    private final OffsetWatches watches;
     private final Call call;
-    private final String group;
-
-    /** The last record that the group must still pass in each partition. */
-    private final Map<PartitionId, Target> targets = new LinkedHashMap<>();
-
+    private final GroupTargets targets;
     private long deadlineMs;
-    private volatile CompletableFuture<Void> signal = new CompletableFuture<>();
 
-    private GroupWait(Cluster cluster, OffsetWatches watches, Call call) {
+    private GroupWait(Cluster cluster, Call call) {
         this.cluster = cluster;
-        this.watches = watches;
         this.call = call;
-        this.group = cluster.group(call, AclOperation.DESCRIBE);
+        this.targets = new GroupTargets(cluster.group(call, AclOperation.DESCRIBE));
     }
 
     public static Route route(Cluster cluster) {
-        OffsetWatches watches =
-                new OffsetWatches((client, group, partitions) -> committed(cluster, client, group, partitions));
-        return Route.post("/v1/groups/{group}/wait", call -> new GroupWait(cluster, watches, call).run())
+        return Route.post("/v1/groups/{group}/wait", call -> new GroupWait(cluster, call).run())
                 .needs(Permission.WAIT);
     }
 
@@ -75,9 +53,7 @@ public final class GroupWait {
                         + " objects with topic, partition and offset");
             }
             positions.forEach(this::add);
-            CompletableFuture<Void> abandoned = call.longPoll().get();
-            var unused = abandoned.thenRun(() -> signal.complete(null));
-            return check(abandoned);
+            return check(call.longPoll().get());
         });
     }
 
@@ -97,39 +73,24 @@ public final class GroupWait {
         TopicImage topic = cluster.topic(call, name).orElseThrow(() -> Cluster.missing(name));
         Cluster.checkPartition(partition, topic);
         call.memory().add(POSITION_BYTES + name.length());
-        targets.merge(
-                new PartitionId(topic.id(), partition),
-                new Target(name, offset.longValue()),
-                (one, other) -> one.offset() > other.offset() ? one : other);
+        targets.add(name, topic.id(), partition, offset.longValue());
     }
 
     private CompletableFuture<Response> check(CompletableFuture<Void> abandoned) {
-        return committed(cluster, call.client(), group, targets.keySet()).thenCompose(committed -> {
-            targets.entrySet()
-                    .removeIf(target -> committed.getOrDefault(target.getKey(), -1L)
-                            > target.getValue().offset());
-            if (targets.isEmpty()) {
-                return CompletableFuture.completedFuture(Response.json(Fields.of("passed", true)));
+        int before = targets.size();
+        if (before == 0) {
+            return CompletableFuture.completedFuture(Response.json(Fields.of("passed", true)));
+        }
+        long sentMs = nowMs();
+        return fetch(deadlineMs - sentMs).thenCompose(fetched -> {
+            if (targets.size() > 0 && (nowMs() >= deadlineMs || abandoned.isDone())) {
+                throw new HttpError(HttpResponseStatus.GATEWAY_TIMEOUT, "GROUP_BEHIND", targets.describeDelay());
             }
-            PartitionId partition = targets.keySet().iterator().next();
-            Target first = targets.get(partition);
-            long leftMs = deadlineMs - nowMs();
-            if (leftMs <= 0 || abandoned.isDone()) {
-                throw new HttpError(
-                        HttpResponseStatus.GATEWAY_TIMEOUT,
-                        "GROUP_BEHIND",
-                        "group " + group + " has not committed beyond offset " + first.offset() + " of partition "
-                                + partition.partition() + " of " + first.topic()
-                                + "; wait again, or check that the group consumes this topic");
-            }
-            signal = watches.signalBeyond(call.client(), group, partition, first.offset());
-            if (abandoned.isDone()) {
-                signal.complete(null);
-            }
-            return call.client()
-                    .runtime()
-                    .completeOnTimeout(signal, null, leftMs)
-                    .thenComposeAsync(woken -> check(abandoned), call.client().executor());
+            return targets.size() < before
+                    ? check(abandoned)
+                    : call.client()
+                            .pause(Math.max(0, sentMs + GroupTargets.RETRY_MS - nowMs()))
+                            .thenCompose(waited -> check(abandoned));
         });
     }
 
@@ -137,55 +98,22 @@ public final class GroupWait {
         return call.client().runtime().monotonicMs();
     }
 
-    private static CompletableFuture<Map<PartitionId, Long>> committed(
-            Cluster cluster, Client client, String group, Set<PartitionId> partitions) {
-        if (partitions.isEmpty()
-                || cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
-            return CompletableFuture.completedFuture(Map.of()); // no coordinator exists before the first group
+    /** Removes the targets that the group has passed. Ignores temporary errors. */
+    private CompletableFuture<?> fetch(long waitMs) {
+        if (cluster.image().topic(Topic.GROUP_METADATA_TOPIC_NAME).isEmpty()) {
+            return CompletableFuture.completedFuture(null); // no coordinator exists before the first group
         }
-        Map<Uuid, OffsetFetchRequestTopics> topics = new LinkedHashMap<>();
-        partitions.forEach(
-                one -> topics.computeIfAbsent(one.topicId(), id -> new OffsetFetchRequestTopics().setTopicId(id))
-                        .partitionIndexes()
-                        .add(one.partition()));
-        OffsetFetchRequestData request = new OffsetFetchRequestData()
-                .setGroups(List.of(
-                        new OffsetFetchRequestGroup().setGroupId(group).setTopics(List.copyOf(topics.values()))));
-        return client.request(request, FETCH_VERSION, OffsetFetchResponseData.class)
-                .handle((response, failure) -> {
-                    if (failure == null) {
-                        return offsetsIn(response);
+        return call.client()
+                .request(targets.request(waitMs), GroupTargets.VERSION_WITH_IDS, OffsetFetchResponseData.class)
+                .thenAccept(targets::onResponse)
+                .exceptionally(failure -> {
+                    Throwable cause = Errors.maybeUnwrapException(failure);
+                    if (cause instanceof HttpError error && error.isRetriable()) {
+                        return null;
                     }
-                    if (Errors.maybeUnwrapException(failure) instanceof HttpError error && error.isRetriable()) {
-                        return Map.of();
-                    }
-                    throw new CompletionException(Errors.maybeUnwrapException(failure));
+                    throw cause instanceof ApiException
+                            ? HttpError.of(Errors.forException(cause), cause.getMessage())
+                            : new CompletionException(cause);
                 });
-    }
-
-    private static Map<PartitionId, Long> offsetsIn(OffsetFetchResponseData response) {
-        Map<PartitionId, Long> offsets = new HashMap<>();
-        response.groups().stream()
-                .filter(group -> succeeded(group.errorCode()))
-                .flatMap(group -> group.topics().stream())
-                .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> succeeded(partition.errorCode()))
-                        .forEach(partition -> offsets.put(
-                                new PartitionId(topic.topicId(), partition.partitionIndex()),
-                                partition.committedOffset())));
-        return offsets;
-    }
-
-    /** Returns false after a temporary error, and throws after any other. */
-    private static boolean succeeded(short code) {
-        Errors error = Errors.forCode(code);
-        if (error == Errors.UNKNOWN_TOPIC_ID) {
-            throw HttpError.of(error, "the topic of a position was deleted");
-        }
-        if (error.exception() instanceof RetriableException) {
-            return false;
-        }
-        HttpError.check(code, "");
-        return true;
     }
 }
