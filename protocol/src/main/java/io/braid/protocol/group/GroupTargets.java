@@ -73,12 +73,16 @@ public final class GroupTargets {
                     if (succeeded(found.errorCode(), " in topic " + name)) {
                         targets.computeIfPresent(
                                 new Partition(name, found.partitionIndex()),
-                                (partition, target) -> found.committedOffset() > target.offset() ? null : target);
+                                (partition, target) -> isPassed(target, found.committedOffset()) ? null : target);
                     }
                 }
             }
         }
         return Errors.forCode(only.errorCode());
+    }
+
+    private static boolean isPassed(Target target, long committedOffset) {
+        return committedOffset > target.offset();
     }
 
     private String nameOf(Uuid topicId) {

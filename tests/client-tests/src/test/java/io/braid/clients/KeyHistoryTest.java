@@ -16,14 +16,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -120,6 +123,34 @@ class KeyHistoryTest {
                 .hasMessageContaining("the header's name");
         assertThatThrownBy(() -> consumer.byHeader(TOPIC, "other", KEY, HistoryOptions.forward()))
                 .hasMessageContaining("key.index.headers");
+    }
+
+    @Test
+    void waitEndsWhenAGroupHasPassedEveryRecord() throws Exception {
+        TopicPartition first = new TopicPartition(TOPIC, 0);
+        TopicPartition second = new TopicPartition("plain", 0);
+        Map<TopicPartition, Long> written = Map.of(first, 3L, second, 0L);
+        var waiting =
+                CompletableFuture.runAsync(() -> consumer.awaitGroup("projection", written, Duration.ofSeconds(100)));
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", server.bootstrap()))) {
+            admin.alterConsumerGroupOffsets(
+                            "projection", Map.of(first, new OffsetAndMetadata(3), second, new OffsetAndMetadata(1)))
+                    .all()
+                    .get();
+            assertThatThrownBy(() -> consumer.awaitGroup("projection", written, Duration.ZERO))
+                    .isInstanceOf(TimeoutException.class)
+                    .hasMessageContaining("offset 3 of partition 0 of orders");
+            assertThat(waiting).isNotDone();
+
+            admin.alterConsumerGroupOffsets("projection", Map.of(first, new OffsetAndMetadata(4)))
+                    .all()
+                    .get();
+        }
+
+        waiting.get();
+        consumer.awaitGroup("projection", written, Duration.ZERO);
+        assertThatThrownBy(() -> consumer.awaitGroup("projection", Map.of(first, -1L), Duration.ZERO))
+                .hasMessageContaining("the offset of orders-0 is -1");
     }
 
     /** The record of the key huge is too large for a response, and that of the key text is no number. */

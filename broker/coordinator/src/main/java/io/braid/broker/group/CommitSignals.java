@@ -35,13 +35,11 @@ public final class CommitSignals {
     /** Written under the lock. Commits read it without, because they rarely have a waiter. */
     private volatile int count;
 
-    CommitSignals() {}
-
     /**
      * Returns a future that completes on the coordinator's thread when it decides on a commit beyond an offset. That commit
      * may yet fail. The caller must eventually complete the future itself, which ends the wait.
      */
-    synchronized CompletableFuture<Void> beyond(String groupId, String topic, int partition, long offset) {
+    public synchronized CompletableFuture<Void> beyond(String groupId, String topic, int partition, long offset) {
         if (count >= MAX_WAITERS) {
             return CompletableFuture.completedFuture(null);
         }

@@ -161,7 +161,8 @@ class CopyOffsetsTest {
                 .orElseThrow()
                 .withMirror(new TopicMirror(topic, "link", MirrorState.PROMOTED, mask, List.of()));
         GroupState state = driver.core.state();
-        var context = new DecisionContext(state, driver.image(), driver.nowMs, () -> topic, new EndedTransactions());
+        var context = new DecisionContext(
+                state, driver.image(), driver.nowMs, () -> topic, new EndedTransactions(), commit -> {});
 
         assertThat(state.addedPartitions().first(context, "g", promoted, "", false))
                 .isZero();

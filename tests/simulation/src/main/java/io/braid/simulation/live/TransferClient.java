@@ -224,7 +224,7 @@ final class TransferClient extends Actor {
         return new Sender(Nodes.CALLER, visit.loop(), pauseMs -> {}, () -> false);
     }
 
-    private static CompletableFuture<KeyResult> read(Nodes.Visit visit, KeyQuery query) {
+    static CompletableFuture<KeyResult> read(Nodes.Visit visit, KeyQuery query) {
         return KeyReader.read(query, new Loads(visit), READ_TIMEOUT_MS, false);
     }
 

@@ -6,6 +6,7 @@ import io.braid.simulation.coordinators.TransactionBugs;
 import io.braid.simulation.erasure.ErasureBugs;
 import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.live.LiveWorkload;
+import io.braid.simulation.live.ProjectionWorkload;
 import io.braid.simulation.live.TransferWorkload;
 import io.braid.simulation.mirror.MirrorBugs;
 import io.braid.simulation.queues.QueueBugs;
@@ -41,6 +42,7 @@ public final class Bugs {
         all.addAll(LiveWorkload.BUGS);
         all.addAll(TransferWorkload.BUGS);
         all.addAll(ErasureBugs.ALL);
+        all.addAll(ProjectionWorkload.BUGS);
         return all;
     }
 

@@ -14,6 +14,7 @@ import io.braid.simulation.faults.ClockJumps;
 import io.braid.simulation.faults.DiskFaults;
 import io.braid.simulation.keys.KeyWorkload;
 import io.braid.simulation.live.LiveWorkload;
+import io.braid.simulation.live.ProjectionWorkload;
 import io.braid.simulation.live.TransferWorkload;
 import io.braid.simulation.mirror.MirrorWorkload;
 import io.braid.simulation.operators.OperatorWorkload;
@@ -263,6 +264,12 @@ public enum Feature {
      * the receipt completes; every receipt completes; all other records keep their offsets.
      */
     ERASURE(ErasureWorkload::new),
+    /**
+     * Readers alternate between a key's history and a live stream while transactions overlap. Braid's consumer waits for a group's commits.
+     *
+     * <p>Checks: each reader receives exactly the key's committed records; a wait ends after a commit beyond its offset, and never before.
+     */
+    PROJECTIONS(ProjectionWorkload::new),
     ;
 
     @SuppressWarnings("ImmutableEnumChecker") // Constructor references have no state.

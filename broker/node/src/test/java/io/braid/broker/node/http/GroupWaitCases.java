@@ -2,6 +2,7 @@ package io.braid.broker.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.broker.group.CommitSignals;
 import io.braid.broker.http.HttpLimits;
 import io.braid.broker.node.Limit;
 import io.braid.broker.node.TestHttpClient;
@@ -113,6 +114,26 @@ abstract class GroupWaitCases extends KeyCases {
         assertThat(await("any", Collections.nCopies(HttpLimits.MAX_WAIT_POSITIONS + 1, one), 0)
                         .text())
                 .contains("at most 200");
+    }
+
+    @Test
+    @Limit(
+            kind = Limit.Kind.INPUT,
+            of = "Requests that a broker holds until a group commits",
+            value = CommitSignals.MAX_WAITERS,
+            unit = "requests",
+            error = "An immediate response, after which the client polls")
+    void waitersAreLimited() {
+        CommitSignals signals = new CommitSignals();
+        var held = IntStream.range(0, CommitSignals.MAX_WAITERS)
+                .mapToObj(offset -> signals.beyond("g", "t", 0, offset))
+                .toList();
+        assertThat(held).noneMatch(CompletableFuture::isDone);
+        assertThat(signals.beyond("h", "t", 0, 0)).isDone();
+
+        held.get(0).complete(null);
+
+        assertThat(signals.beyond("h", "t", 0, 0)).isNotDone();
     }
 
     private static String at(String topic, int partition, long offset) {
