@@ -162,7 +162,8 @@ class LostSegmentTest {
             WAIT.untilAsserted(() -> assertThat(http.get(records + from).text()).contains("RECORDS_LOST", "\"last\""));
         }
         String end = http.get(records + "earliest").json().get("cursor").asText();
-        http.post("/v1/topics/tail/records", "{'value': 'later'}");
+        braid(node, "topics create tardy --partitions 1");
+        http.post("/v1/topics/tardy/records", "{'value': 'later'}");
         assertThat(http.get(records + end).text()).contains("later").doesNotContain("RECORDS_LOST");
 
         TestHttpClient streams = new TestHttpClient(node.streamAddress());

@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * @param limit the maximum number of records
  * @param maxBytes the maximum number of bytes to read from the logs
  * @param maxValue the size in bytes at which keys, values and header values are truncated
- * @param until the ends from an earlier page, beyond which an open transaction causes no warning
+ * @param until the ends of the partitions or scanned shards from an earlier page, beyond which an open transaction causes no warning
  * @param startWarning see {@link StartWarnings}
  */
 record RecordQuery(
@@ -286,11 +286,6 @@ record RecordQuery(
         return query.text("partition", "").length() < 256
                 && query.text("from", "").length() + query.text("until", "").length() < 1024
                 && RecordFilter.expression(query).isEmpty();
-    }
-
-    /** Returns whether the client needs the records from an offset of a partition, or from a log-wide offset of a scanned shard. */
-    boolean awaits(int lane, long offset) {
-        return offset < until.getOrDefault(lane, Long.MAX_VALUE);
     }
 
     /** Returns whether the read scans shards instead of fetching partitions. */

@@ -403,7 +403,8 @@ final class RecordReading {
     }
 
     private boolean isHeldBack(int partition, long end) {
-        return end < highWatermarks.getOrDefault(partition, 0L) && query.awaits(partition, end);
+        return end < highWatermarks.getOrDefault(partition, 0L)
+                && end < query.until().getOrDefault(partition, Long.MAX_VALUE);
     }
 
     private CompletableFuture<Response> toResponse() {

@@ -41,9 +41,9 @@ final class ScanProgress {
         this.decoder = decoder;
         this.fromMs = cursor.fromMs();
         for (int shard : source.shards()) {
-            shards.put(shard, newLane(ShardProgress.at(ShardPosition.start(shard))));
+            shards.put(shard, new ShardLane(ShardProgress.at(ShardPosition.start(shard))));
         }
-        cursor.shards().forEach(shard -> shards.replace(shard.position().shard(), newLane(shard)));
+        cursor.shards().forEach(shard -> shards.replace(shard.position().shard(), new ShardLane(shard)));
         RangeSet selection = source.selected();
         cursor.offsets().forEach((partition, offset) -> {
             if (selection.contains(partition)) {
@@ -55,10 +55,6 @@ final class ScanProgress {
         if (query.start().repeatsInScan()) {
             warn(ScanWarning.RECORDS_REPEATED);
         }
-    }
-
-    private ShardLane newLane(ShardProgress from) {
-        return new ShardLane(from, offset -> query.awaits(from.position().shard(), offset));
     }
 
     /** Returns the log-wide end of each shard that has responded. */
@@ -178,8 +174,7 @@ final class ScanProgress {
     /** Returns the warnings since the start of this scan, and the obstacles that it currently waits for. */
     Set<ScanWarning> warnings() {
         Set<ScanWarning> all = EnumSet.copyOf(warnings);
-        lanes().filter(lane -> lane.isEmpty() && !(lane instanceof ShardLane shard && shard.isHeldBeyondInterest()))
-                .forEach(lane -> lane.obstacle().ifPresent(all::add));
+        lanes().filter(Lane::isEmpty).forEach(lane -> lane.obstacle().ifPresent(all::add));
         return all;
     }
 

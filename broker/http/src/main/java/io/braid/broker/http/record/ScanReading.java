@@ -3,9 +3,12 @@ package io.braid.broker.http.record;
 import io.braid.broker.http.Response;
 import io.braid.broker.http.api.SharedCapacity.Lease;
 import io.braid.protocol.cursor.Cursor;
+import io.braid.protocol.scan.ShardPosition;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Reads one page of records by scanning shards, within the limits of {@link RecordReading}. Used by one thread at a time. */
 final class ScanReading {
@@ -97,13 +100,43 @@ final class ScanReading {
     }
 
     private CompletableFuture<Response> respond() {
+        Map<Integer, Long> ends = progress.ends();
+        CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
+        for (ShardLane lane : progress.shards()) {
+            if (lane.isHeld()
+                    && query.until().containsKey(lane.requestPosition().shard())) {
+                checked = checked.thenCompose(previous -> endIfHeldLater(lane));
+            }
+        }
+        return checked.thenApply(done -> toResponse(ends));
+    }
+
+    /** Ends a lane that is held beyond the client's {@code until}. Batches carry no log-wide offsets, so only a scan from there can tell. */
+    private CompletableFuture<Void> endIfHeldLater(ShardLane lane) {
+        int shard = lane.requestPosition().shard();
+        long until = query.until().get(shard);
+        if (lane.requestPosition().offset() >= until) {
+            lane.endHere();
+            return CompletableFuture.completedFuture(null);
+        }
+        int leader =
+                source.byLeader(Stream.of(shard), id -> id).keySet().iterator().next();
+        return source.scan(leader, List.of(new ShardPosition(shard, until, -1)), 0, RecordReading.LARGEST_BYTES, 0)
+                .thenAccept(result -> {
+                    if (lane.isHeldIn(result.shards().get(0).batches())) {
+                        lane.endHere();
+                    }
+                });
+    }
+
+    private Response toResponse(Map<Integer, Long> ends) {
         var coverage = new RecordPage.Coverage(
                 fetcher.receivedBytes(),
                 progress.scannedRecords(),
                 start.isStart(),
                 progress.lanes().allMatch(Lane::atEnd),
                 progress.warnings(),
-                progress.ends());
-        return CompletableFuture.completedFuture(page.toResponse(Map.of(), progress.cursorText(), coverage));
+                ends);
+        return page.toResponse(Map.of(), progress.cursorText(), coverage);
     }
 }

@@ -2,6 +2,7 @@ package io.braid.broker.http.record;
 
 import io.braid.protocol.cursor.ShardProgress;
 import io.braid.protocol.records.BatchHeader;
+import io.braid.protocol.scan.PartitionOffset;
 import io.braid.protocol.scan.ScanFetchResponse;
 import io.braid.protocol.scan.ScannedBatches;
 import io.braid.protocol.scan.ShardPosition;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongPredicate;
 
 /**
  * A scan's progress in one shard. It stops before a batch of an open transaction, because a cursor has no room for the
@@ -18,7 +18,6 @@ import java.util.function.LongPredicate;
 final class ShardLane extends Lane {
     private static final long UNKNOWN = Long.MAX_VALUE;
 
-    private final LongPredicate awaited;
     private ShardProgress cursor;
     /** The position of the next request. It is ahead of the cursor during the search for the mark. */
     private ShardPosition requested;
@@ -26,12 +25,11 @@ final class ShardLane extends Lane {
     private ShardPosition received;
 
     private long endOffset = UNKNOWN;
-    /** A lower bound of the log-wide offset of the first batch that the last response could not deliver. */
-    private long stableEnd;
 
-    /** @param awaited tests whether the client needs the records from a log-wide offset, even if a transaction hides them */
-    ShardLane(ShardProgress cursor, LongPredicate awaited) {
-        this.awaited = awaited;
+    /** The first batch that an open transaction hides in the last response, or null. */
+    private PartitionOffset hidden;
+
+    ShardLane(ShardProgress cursor) {
         this.cursor = cursor;
         this.requested = cursor.position();
         this.received = requested;
@@ -66,14 +64,13 @@ final class ShardLane extends Lane {
 
     private List<Batch> stableBatches(ScannedBatches scanned) {
         List<Batch> batches = new ArrayList<>();
-        stableEnd = requested.offset();
+        hidden = null;
         scanned.forEach((partition, kind, firstOffset, bytes) -> {
             if (kind == ScannedBatches.Kind.UNSTABLE) {
                 setObstacle(Optional.of(ScanWarning.OPEN_TRANSACTION));
+                hidden = hidden == null ? new PartitionOffset(partition, BatchHeader.baseOffset(bytes, 0), -1) : hidden;
             } else if (obstacle().isEmpty()) {
-                Batch batch = Batch.of(partition, bytes, firstOffset, kind == ScannedBatches.Kind.READABLE);
-                batches.add(batch);
-                stableEnd += Math.min(BatchHeader.count(bytes, 0), batch.end() - firstOffset);
+                batches.add(Batch.of(partition, bytes, firstOffset, kind == ScannedBatches.Kind.READABLE));
             }
         });
         return batches;
@@ -126,18 +123,32 @@ final class ShardLane extends Lane {
         requested = position;
     }
 
-    @Override
-    boolean atEnd() {
-        return isEmpty() && (cursor.position().offset() >= endOffset || isHeldBeyondInterest());
-    }
-
-    /** Returns whether an open transaction hides only records that the client does not wait for. */
-    boolean isHeldBeyondInterest() {
-        return obstacle().equals(Optional.of(ScanWarning.OPEN_TRANSACTION)) && !awaited.test(stableEnd);
-    }
-
     /** Returns the log-wide end that the first response reported. */
     OptionalLong endOffset() {
         return endOffset == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(endOffset);
+    }
+
+    /** Returns whether the lane has nothing to read until a transaction ends. */
+    boolean isHeld() {
+        return isEmpty() && obstacle().equals(Optional.of(ScanWarning.OPEN_TRANSACTION));
+    }
+
+    /** Returns whether a scan has found the batch at which this lane {@linkplain #isHeld is held}. */
+    boolean isHeldIn(ScannedBatches scanned) {
+        boolean[] found = {false};
+        scanned.forEach((partition, kind, firstOffset, bytes) ->
+                found[0] |= partition == hidden.partition() && BatchHeader.baseOffset(bytes, 0) == hidden.offset());
+        return found[0];
+    }
+
+    /** Treats a held lane as complete. It must not fetch again. */
+    void endHere() {
+        setObstacle(Optional.empty());
+        endOffset = cursor.position().offset();
+    }
+
+    @Override
+    boolean atEnd() {
+        return isEmpty() && cursor.position().offset() >= endOffset;
     }
 }

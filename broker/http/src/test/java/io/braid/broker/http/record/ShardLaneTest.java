@@ -38,16 +38,14 @@ class ShardLaneTest {
 
     /** Reads partitions 1 and 2 of a response that also has partition 3, and resumes from the text of the cursor. */
     private static ShardLane resumed() {
-        ShardLane lane = new ShardLane(ShardProgress.at(position(10)), offset -> true);
+        ShardLane lane = new ShardLane(ShardProgress.at(position(10)));
         lane.onResponse(response(13, 1, 2, 3));
         lane.advance(1);
         lane.advance(1);
         String text = CursorText.ofScan(Cursor.ofScan(List.of(lane.cursor()), Map.of(), Cursor.ANY_TIME));
-        return new ShardLane(
-                CursorText.parse(text, CursorText.Form.SCAN, Optional.empty())
-                        .shards()
-                        .get(0),
-                offset -> true);
+        return new ShardLane(CursorText.parse(text, CursorText.Form.SCAN, Optional.empty())
+                .shards()
+                .get(0));
     }
 
     @Test

@@ -229,6 +229,7 @@ abstract class KeyFollowCases extends KeyCases {
         String name = "overlap-" + partitions;
         String records = create(name, partitions, "") + "/records";
         String rest;
+        fill(create(name + "-neighbor", partitions, ""), 2 * partitions, partitions, ""); // shares the shards
         try (var first = openTransaction(name, "b", "first")) {
             JsonNode held = ok(http.get(records));
             rest = records + "?from=" + held.get("cursor").asText() + "&until="
