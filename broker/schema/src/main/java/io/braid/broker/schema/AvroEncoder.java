@@ -1,5 +1,6 @@
 package io.braid.broker.schema;
 
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import org.apache.avro.util.internal.Accessor;
 final class AvroEncoder {
     private static final Set<String> NON_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private final ByteArrayBuilder bytes = new ByteArrayBuilder(256); // takes no lock for each byte
     private final BinaryEncoder out = EncoderFactory.get().directBinaryEncoder(bytes, null);
     private final WorkBudget budget;
     private final boolean inDefault; // schemas write default bytes as ISO 8859-1, and ignore logical types
@@ -137,15 +138,22 @@ final class AvroEncoder {
     }
 
     private void fields(Schema record, JsonNode json, int depth) throws IOException {
+        List<Schema.Field> fields = record.getFields();
+        JsonNode[] values = new JsonNode[fields.size()];
         for (Map.Entry<String, JsonNode> property : json.properties()) {
-            if (!inDefault && record.getField(property.getKey()) == null) {
+            Schema.Field field = record.getField(property.getKey());
+            if (field != null) {
+                values[field.pos()] = property.getValue();
+            } else if (!inDefault) {
                 throw new SchemaException(describe(record) + " has no such field").inField(property.getKey());
             }
         }
-        for (Schema.Field field : record.getFields()) {
+        budget.spend(values.length / 32);
+        for (int i = 0; i < values.length; i++) {
+            Schema.Field field = fields.get(i);
             try {
-                if (json.has(field.name())) {
-                    value(field.schema(), json.get(field.name()), depth);
+                if (values[i] != null) {
+                    value(field.schema(), values[i], depth);
                 } else {
                     out.writeFixed(encodeDefault(field, budget, depth));
                     SchemaLimits.checkEncodedSize(bytes.size());

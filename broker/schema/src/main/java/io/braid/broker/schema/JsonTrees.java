@@ -1,5 +1,6 @@
 package io.braid.broker.schema;
 
+import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
@@ -80,16 +81,28 @@ final class JsonTrees {
     /** Reads a payload for a binary format. Each -0.0 becomes a double, because a BigDecimal would lose the sign. */
     static JsonNode withSignedZeros(String text, boolean allowDuplicateKeys) throws IOException {
         ObjectReader reader = allowDuplicateKeys ? WITH_DUPLICATE_KEYS : PAYLOADS;
-        JsonNode tree = read(reader, "the payload", new JsonParserDelegate(reader.createParser(text)) {
-            @Override
-            public boolean isNaN() throws IOException { // Jackson's test for numbers that a BigDecimal cannot hold
-                return getText().startsWith("-0") && new BigDecimal(getText()).signum() == 0;
-            }
-        });
-        if (text.contains("\\u") || Utf8.findUnpairedSurrogate(text, 0) >= 0) {
+        JsonParser in = reader.createParser(text);
+        JsonNode tree = read(reader, "the payload", text.contains("-0") ? new SignedZeros(in) : in);
+        if (text.contains("\\u") || !isLatin1(text)) {
             Surrogates.reject(tree);
         }
         return tree;
+    }
+
+    private static final class SignedZeros extends JsonParserDelegate {
+        SignedZeros(JsonParser in) {
+            super(in);
+        }
+
+        @Override
+        public boolean isNaN() throws IOException { // Jackson's test for numbers that a BigDecimal cannot hold
+            return getText().startsWith("-0") && new BigDecimal(getText()).signum() == 0;
+        }
+    }
+
+    /** Uses only intrinsics, which are many times as fast as a loop until C2 has compiled it. */
+    private static boolean isLatin1(String text) {
+        return new String(text.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1).equals(text);
     }
 
     /** Compares two schemas, ignoring the order of keys and the spelling of numbers. */
