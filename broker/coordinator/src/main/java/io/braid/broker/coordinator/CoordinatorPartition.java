@@ -87,6 +87,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private long quietUntilMs;
 
     // The time of the next tick; read by the timer thread.
+    private LongConsumer timer = atMs -> {};
     private volatile long wakeMs = DeadlineHeap.NEVER;
     private volatile boolean tickScheduled;
     private volatile boolean smallState;
@@ -124,7 +125,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     /** Starts loading. Call once, from any thread. */
     public void start() {
         if (!log.run(this::load)) {
-            wakeMs = 0; // The shard is offline or busy, so the timer starts the load.
+            wakeAt(0); // The shard is offline or busy, so the timer starts the load.
         }
     }
 
@@ -187,7 +188,17 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         return phase == Phase.TOO_LARGE;
     }
 
-    /** Called by the timer every few milliseconds, from any thread. */
+    /** Sets the receiver of the times at which {@link #poll} is due. Call it before {@link #start}. */
+    void useTimer(LongConsumer timer) {
+        this.timer = timer;
+    }
+
+    private void wakeAt(long atMs) {
+        wakeMs = atMs;
+        timer.accept(atMs);
+    }
+
+    /** Starts a tick if one is due, and renews the timer. Any thread. */
     public void poll(long nowMs) {
         if (wakeMs <= nowMs && !tickScheduled) {
             tickScheduled = true;
@@ -195,6 +206,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
                 tickScheduled = false;
             }
         }
+        timer.accept(wakeMs);
     }
 
     // ---- loading
@@ -255,7 +267,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         core.onLoaded(image.get(), nowMs);
         enter(Phase.ACTIVE);
         lastTickMs = nowMs;
-        wakeMs = core.nextDeadlineMs();
+        wakeAt(core.nextDeadlineMs());
         events.loaded(result.records(), nowMs - loadStartMs);
         LOG.debug(
                 "event=coordinator_loaded topic={} partition={} records={} ms={}",
@@ -295,7 +307,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
     private void retryLater(Phase meanwhile, long atMs) {
         enter(meanwhile);
         retryMs = atMs;
-        wakeMs = atMs;
+        wakeAt(atMs);
     }
 
     private void enter(Phase next) {
@@ -343,7 +355,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         if (nowMs - wakeMs > STALL_MS && nowMs - quietUntilMs > STALL_MS) {
             LOG.info("event=coordinator_stalled topic={} partition={} late_ms={}", name, partition, nowMs - wakeMs);
             quietUntilMs = nowMs + STALL_MS;
-            wakeMs = quietUntilMs;
+            wakeAt(quietUntilMs);
             return;
         }
         guarded(() -> {
@@ -354,7 +366,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
 
     /** Requests a tick, because the core has work that no deadline covers. */
     void requestTick(long nowMs) {
-        wakeMs = Math.min(wakeMs, Math.max(nowMs, quietUntilMs));
+        wakeAt(Math.min(wakeMs, Math.max(nowMs, quietUntilMs)));
     }
 
     private void process(Decision<R, Q> decision, long nowMs) {
@@ -365,7 +377,7 @@ public final class CoordinatorPartition<C extends CoordinatorCore<R, Q>, R, Q ex
         }
         decision.computations().forEach(this::compute);
         smallState = account.bytes() <= SMALL_STATE_BYTES;
-        wakeMs = Math.max(Math.min(core.nextDeadlineMs(), writer.idleMs()), quietUntilMs);
+        wakeAt(Math.max(Math.min(core.nextDeadlineMs(), writer.idleMs()), quietUntilMs));
     }
 
     void compute(Computation<Q> computation) {

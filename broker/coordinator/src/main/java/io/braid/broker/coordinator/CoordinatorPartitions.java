@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q extends CoordinatorRequest>
         implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorPartitions.class);
-    private static final long TICK_MS = 20;
 
     /**
      * Creates the runtime of a partition. It receives the topic because the topic may be deleted and recreated.
@@ -53,17 +52,18 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
     private final Factory<C, R, Q> factory;
     private final Map<Integer, CoordinatorPartition<C, R, Q>> led = new ConcurrentHashMap<>();
     private final ThreadTimer timer;
+    private final DeadlineTimer deadlines;
     /** The shard of each led partition. It changes when a pinned shard of the queue state is created or removed. */
     private final Map<Integer, Integer> shardIds = new HashMap<>();
 
     private Uuid topicId = Uuid.ZERO_UUID;
-    private boolean ticking;
 
     /** @param timer closed together with this object */
     public CoordinatorPartitions(
             String topicName, ThreadTimer timer, int nodeId, Supplier<ClusterImage> image, Factory<C, R, Q> factory) {
         this.topicName = topicName;
         this.timer = timer;
+this.deadlines = new DeadlineTimer(timer, this::poll);
         this.nodeId = nodeId;
         this.image = image;
         this.factory = factory;
@@ -90,14 +90,11 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             if (shard.leader() == nodeId
                     && !led.containsKey(p)) { // keep the loaded state if only the leader epoch changed
                 CoordinatorPartition<C, R, Q> created = factory.create(topic.get(), p);
+created.useTimer(deadlines::runBy);
                 led.put(p, created);
                 shardIds.put(p, shard.id());
                 created.start();
             }
-        }
-        if (!ticking && !led.isEmpty()) { // an unused coordinator causes no wakeups
-            ticking = true;
-            timer.every(TICK_MS, this::poll);
         }
     }
 
@@ -215,6 +212,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
                 one.poll(nowMs);
             } catch (RuntimeException e) {
                 LOG.error("event=coordinator_timer_failed topic={} partition={}", topicName, partition, e);
+deadlines.runBy(nowMs);
             }
         });
     }

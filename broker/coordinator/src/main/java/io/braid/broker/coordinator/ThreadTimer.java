@@ -17,6 +17,10 @@ public final class ThreadTimer implements AutoCloseable {
         this.thread = runtime.scheduler(threadName);
     }
 
+    long nowMs() {
+        return runtime.steadyMs();
+    }
+
     /** Runs the task periodically, passing the time in milliseconds, until the timer is closed. */
     public void every(long ms, LongConsumer task) {
         try {

@@ -38,6 +38,8 @@ public final class KeyIndexer implements Component {
 
     private static final long POLL_MS = 100;
     private static final long UNUSED_POLL_MS = 1000;
+
+    private static final long QUIET_AFTER_MS = 3000;
     private static final long RETRY_MS = 5000;
     private static final long SNAPSHOT_TIMEOUT_MS = 5000;
     private static final long STOP_TIMEOUT_MS = 1000;
@@ -175,6 +177,7 @@ public final class KeyIndexer implements Component {
         private final Map<Integer, Long> retryAtMs = new ConcurrentHashMap<>();
 
         private volatile Thread thread;
+        private long workedMs;
 
         Worker(String name, Step step, boolean throttled) {
             this.name = name;
@@ -214,7 +217,12 @@ public final class KeyIndexer implements Component {
                     }
                 }
             }
-            return pauseMs;
+            long nowMs = runtime.steadyMs();
+            if (pauseMs == 0) {
+                workedMs = nowMs;
+            }
+            // Reads catch the index up themselves, so a quiet node can notice new records late.
+            return nowMs - workedMs > QUIET_AFTER_MS ? UNUSED_POLL_MS : pauseMs;
         }
 
         private boolean visit(int shard, KeyIndex index) {

@@ -57,6 +57,7 @@ final class LogMaintenance extends ShardComponent {
     }
 
     private void inBackground(Runnable job) {
+        host.thread().keepTicking();
         jobs.incrementAndGet();
         context.background().execute(() -> {
             try {

@@ -35,6 +35,11 @@ final class ShardThread implements Runnable {
     /** A thread without shards has no timers. It only looks for messages to shards that it has just closed. */
     private static final long UNUSED_TICK_MS = 2000;
 
+    /** The tick of a thread whose shards have no followers, and have done nothing for {@link #QUIET_AFTER_MS}. */
+    private static final long QUIET_TICK_MS = 1000;
+
+    private static final long QUIET_AFTER_MS = 3000;
+
     private static final long FULL_WAIT_NS = 100_000;
 
     /** An inline write that takes this long has probably waited for the disk. */
@@ -61,6 +66,11 @@ final class ShardThread implements Runnable {
     private volatile boolean running = true;
     private volatile boolean ended;
     private long nextTickMs;
+    private long activeUntilMs;
+    private boolean active;
+    /** Whether the thread is parked for longer than a tick. */
+    private boolean quiet;
+
     private long inlineWritesFromMs;
     private boolean pollEnding;
 
@@ -157,6 +167,7 @@ final class ShardThread implements Runnable {
             if (startMs < inlineWritesFromMs || !write.test(startMs)) {
                 return false;
             }
+            keepTicking();
             long tookMs = runtime.steadyMs() - startMs;
             if (tookMs >= SLOW_WRITE_MS) {
                 inlineWritesFromMs = startMs + tookMs * SLOW_WRITE_BACKOFF;
@@ -219,7 +230,7 @@ final class ShardThread implements Runnable {
     }
 
     private void giveBack() {
-        boolean leftWork = !dirty.isEmpty() || !overflow.isEmpty();
+        boolean leftWork = !dirty.isEmpty() || !overflow.isEmpty() || (quiet && active);
         ownership.unlock();
         // The sender of a new message may have skipped the wakeup because of state that the borrower has since changed.
         if (leftWork || inbox.size() > 0) {
@@ -280,14 +291,21 @@ final class ShardThread implements Runnable {
     void markDirty(ShardHost host) {
         checkOwner();
         dirty.add(host);
+        keepTicking();
+    }
+
+    /** Records work that later ticks may have to continue. Shard thread. */
+    void keepTicking() {
+        active = true;
     }
 
     @Override
     public void run() {
         ownership.lock(); // Held permanently once the thread has exited.
         while (running) {
-            if (poll(runtime.steadyMs()) == 0 && dirty.isEmpty()) {
-                park();
+            long nowMs = runtime.steadyMs();
+            if (poll(nowMs) == 0 && dirty.isEmpty()) {
+                park(nowMs);
             }
         }
         ended = true;
@@ -338,8 +356,13 @@ final class ShardThread implements Runnable {
         }
     }
 
-    private void park() {
-        long pauseMs = hosts.isEmpty() ? UNUSED_TICK_MS : TICK_MS;
+    private void park(long nowMs) {
+        if (active) {
+            active = false;
+            activeUntilMs = nowMs + QUIET_AFTER_MS;
+        }
+        quiet = nowMs >= activeUntilMs;
+        long pauseMs = hosts.isEmpty() ? UNUSED_TICK_MS : quiet ? QUIET_TICK_MS : TICK_MS;
         parked = true;
         ownership.unlock();
         try {
