@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 public final class RehearseCommand extends ConsoleCommand {
 
     private static final Pattern KAFKA_ADDRESS = Pattern.compile(" kafka=([^ ,]+)");
-    private static final Pattern ADMIN_ADDRESS = Pattern.compile(" admin=([^ ]+):([0-9]+)");
+    private static final Pattern ADMIN_ADDRESS = Pattern.compile(" admin=([^ ]+)");
     private static final String TOPIC = "rehearsal";
     private static final String LOADED_TOPIC = "loaded";
     private static final List<List<String>> COMMANDS = List.of(
@@ -68,18 +68,13 @@ public final class RehearseCommand extends ConsoleCommand {
             List.of("produce", TOPIC),
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"));
 
-    private static final List<String> HTTP_REQUESTS = List.of(
-            "GET /metrics HTTP/1.0\r\n\r\n",
-            "POST /v1/topics/posted/records HTTP/1.0\r\nHost: localhost\r\nContent-Type: application/json\r\n"
-                    + "Content-Length: 13\r\n\r\n{\"value\":\"a\"}",
-            "GET /v1/topics/posted/records HTTP/1.0\r\nHost: localhost\r\n\r\n");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Option(
             names = "--load",
             paramLabel = "ROUNDS",
-            description = "Also put the nodes under load, with 14 MB per round.")
+            description = "Also put the nodes under load, with 12 MB per round.")
     private int loadRounds;
 
     private final NodeLauncher launcher;
@@ -117,13 +112,11 @@ public final class RehearseCommand extends ConsoleCommand {
                 if (loadRounds == 0) { // A node loads all classes of an AOT cache, even if it uses no schema.
                     rehearseSchemas(directory, address.group(1));
                 }
-                load(address.group(1));
+                load(address.group(1), loadRounds);
             }
             Matcher admin = ADMIN_ADDRESS.matcher(ready);
             if (admin.find()) {
-                for (String request : HTTP_REQUESTS) {
-                    send(admin.group(1), Integer.parseInt(admin.group(2)), request);
-                }
+                new RehearsedHttp(admin.group(1)).run(loadRounds);
             }
         }
     }
@@ -138,14 +131,6 @@ public final class RehearseCommand extends ConsoleCommand {
         }
     }
 
-    private static void send(String host, int port, String request) throws IOException {
-        try (Socket client = new Socket(host, port)) {
-            client.setSoTimeout((int) TIMEOUT.toMillis());
-            client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            client.getInputStream().transferTo(OutputStream.nullOutputStream());
-        }
-    }
-
     private void rehearseCluster(Path directory) throws IOException, ConfigException {
         try (RehearsedCluster cluster = RehearsedCluster.start(launcher, directory)) {
             String bootstrap = cluster.bootstrap();
@@ -154,7 +139,7 @@ public final class RehearseCommand extends ConsoleCommand {
             for (String protocol : List.of("classic", "consumer")) {
                 readInGroup(bootstrap, protocol);
             }
-            load(bootstrap);
+            load(bootstrap, loadRounds / 2); // Only replication is new here.
             cluster.restart(1);
             long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
             while (run(List.of("brokers", "restart-check", "2"), bootstrap) != ExitCode.DONE
@@ -165,10 +150,10 @@ public final class RehearseCommand extends ConsoleCommand {
         }
     }
 
-    private void load(String bootstrap) {
-        if (loadRounds > 0) {
+    private void load(String bootstrap, int rounds) {
+        if (rounds > 0) {
             run(List.of("topics", "create", LOADED_TOPIC, "--partitions", "16"), bootstrap);
-            console.line("load records=" + new RehearsedLoad(bootstrap, LOADED_TOPIC, loadRounds).run());
+            console.line("load records=" + new RehearsedLoad(bootstrap, LOADED_TOPIC, rounds).run());
         }
     }
 

@@ -1,5 +1,7 @@
 package io.braid.cli.rehearse;
 
+import java.util.Arrays;
+import java.util.Random;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,19 +18,18 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
  * (JEP 515) covers only the methods that were optimized during the rehearsal. Blocks; single use.
  */
 final class RehearsedLoad {
-    private static final int RECORD_BYTES = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    /** Alternates between batch sizes so that the profiles cover all code paths. */
+    /** Alternates between batch sizes and codecs so that the profiles cover all code paths. */
     private static final List<Phase> PHASES =
-            List.of(new Phase(0, 2_000), new Phase(16 << 10, 4_000), new Phase(128 << 10, 8_000));
+            List.of(new Phase(0, 1024, 2_000, "none"), new Phase(16 << 10, 1024, 4_000, "none"), new Phase(128 << 10, 1024, 4_000, "none"), new Phase(4 << 10, 100, 10_000, "lz4"), new Phase(4 << 10, 100, 10_000, "zstd"));
 
     /**
      * One phase of a round.
      *
      * @param batchBytes the batch size, or 0 for one batch per record
      */
-    private record Phase(int batchBytes, int records) {}
+    private record Phase(int batchBytes, int recordBytes, int records, String codec) {}
 
     private final String bootstrap;
     private final String topic;
@@ -38,7 +39,7 @@ final class RehearsedLoad {
     /**
      * Creates the load.
      *
-     * @param rounds the number of rounds, 14 MB each
+     * @param rounds the number of rounds, 12 MB each
      */
     RehearsedLoad(String bootstrap, String topic, int rounds) {
         this.bootstrap = bootstrap;
@@ -69,15 +70,22 @@ final class RehearsedLoad {
                 (int) TIMEOUT.toMillis(),
                 "max.block.ms",
                 TIMEOUT.toMillis(),
+"compression.type", turn.codec(),
                 "batch.size",
                 turn.batchBytes(),
                 "linger.ms",
                 turn.batchBytes() == 0 ? 0 : 5);
         ByteArraySerializer bytes = new ByteArraySerializer();
-        byte[] value = new byte[RECORD_BYTES];
+        byte[] value = new byte[turn.recordBytes()];
+Random random = new Random(1);
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(config, bytes, bytes)) {
             for (int i = 0; i < turn.records() && !failed; i++) {
-                var unused = producer.send(new ProducerRecord<>(topic, value), this::onCompletion);
+                // Random digits compress about as well as JSON does.
+                for (int at = 0; at < Math.min(value.length, 64); at++) {
+                    value[at] = (byte) ('0' + random.nextInt(10));
+                }
+                byte[] key = turn.codec().equals("none") ? null : Arrays.copyOf(value, 8);
+                var unused = producer.send(new ProducerRecord<>(topic, key, value), this::onCompletion);
                 if (turn.batchBytes() == 0 && i % 2 == 0) {
                     producer.flush();
                 }
