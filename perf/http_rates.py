@@ -28,6 +28,13 @@ def free_port():
         return server.getsockname()[1]
 
 
+def node_command(launcher, data, *settings):
+    """Returns the command that starts a node. The listeners that the settings omit get free ports."""
+    values = {f"{name}.listener": f"{HOST}:{free_port()}" for name in ("admin", "controller", "raft", "inter.broker")}
+    values |= {"listeners": f"PLAINTEXT://{HOST}:{free_port()}"} | dict(one.split("=", 1) for one in settings)
+    return [launcher, "start", "--data", data, *(word for pair in values.items() for word in ("--set", "=".join(pair)))]
+
+
 class Connection:
     """A client that parses only the framing, so that it costs about the same for HTTP and for Redis."""
 
@@ -64,11 +71,8 @@ class Bench:
         self.options, self.stack = options, stack
         self.directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         self.kafka, self.port, self.topics = free_port(), free_port(), {}
-        settings = [f"listeners=PLAINTEXT://{HOST}:{self.kafka}{more_listeners}", *more_settings]
-        settings += [f"admin.listener={HOST}:{self.port}"]
-        settings += [f"{name}.listener={HOST}:{free_port()}" for name in ("controller", "raft", "inter.broker")]
-        command = [options.braid, "start", "--data", self.directory / "data"]
-        self.node = self.start(command + [word for one in settings for word in ("--set", one)], "braid ready")
+        settings = [f"listeners=PLAINTEXT://{HOST}:{self.kafka}{more_listeners}", f"admin.listener={HOST}:{self.port}"]
+        self.node = self.start(node_command(options.braid, self.directory / "data", *settings, *more_settings), "braid ready")
         self.values = [self.order(random.Random(number), number) for number in range(10_000)]
         self.file = self.directory / "orders"
         with self.file.open("w") as out:
@@ -95,9 +99,10 @@ class Bench:
         subprocess.run(["kcat", "-b", f"{HOST}:{self.kafka}", *arguments], stdout=subprocess.DEVNULL, check=True)
         return self.options.records
 
-    def create(self, partitions):
+    def create(self, partitions, settings=None):
         name = f"orders-{time.monotonic_ns()}"
-        Connection(self.port).http("POST", "/topics", json.dumps({"name": name, "partitions": partitions}).encode())
+        topic = {"name": name, "partitions": partitions, "settings": settings or {}}
+        Connection(self.port).http("POST", "/topics", json.dumps(topic).encode())
         return name
 
     def kcat_write(self, topic, codec="none"):

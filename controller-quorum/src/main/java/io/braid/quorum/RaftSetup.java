@@ -47,7 +47,8 @@ final class RaftSetup {
 
     static final RaftGroupId GROUP = RaftGroupId.valueOf(RaftDirectory.GROUP_ID);
 
-    // An oversized entry makes the leader step down, so these exceed the 8 MiB limit of a command. The buffer is always resident.
+    // An oversized entry makes the leader step down, so these exceed the 8 MiB limit of a command. The buffer is always
+    // resident.
     static final SizeInBytes ENTRY_LIMIT = SizeInBytes.valueOf("9MB");
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("10MB");
     private static final SizeInBytes MESSAGE_LIMIT = SizeInBytes.valueOf("32MB");

@@ -4,6 +4,7 @@ import io.braid.perf.balance.BalanceCommand;
 import io.braid.perf.compare.CompareCommand;
 import io.braid.perf.compare.RegressionCommand;
 import io.braid.perf.devices.DevicesCommand;
+import io.braid.perf.durable.CodecsCommand;
 import io.braid.perf.durable.FsyncCommand;
 import io.braid.perf.durable.LinksCommand;
 import io.braid.perf.fleet.FillCommand;
@@ -72,6 +73,7 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             RegressionCommand.class,
             FsyncCommand.class,
+            CodecsCommand.class,
             LinksCommand.class,
             MirrorCommand.class,
             PartitionsCommand.class,

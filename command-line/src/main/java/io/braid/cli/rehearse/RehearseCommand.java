@@ -11,7 +11,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +66,6 @@ public final class RehearseCommand extends ConsoleCommand {
             List.of("shards", "elect", "--all"),
             List.of("produce", TOPIC),
             List.of("consume", TOPIC, "--from-beginning", "--exit-at-end"));
-
 
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

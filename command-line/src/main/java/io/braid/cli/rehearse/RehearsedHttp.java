@@ -1,16 +1,16 @@
 package io.braid.cli.rehearse;
 
-import java.util.Objects;
-import java.net.Proxy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,7 +22,8 @@ record RehearsedHttp(String address) {
     private static final int KEYS_PER_ROUND = 200;
     private static final int KEYS_PER_PAGE = 50;
     private static final String TOPIC = "/v1/topics/orders";
-    private static final String VALUE = "\"value\":{\"order\":12345,\"amount\":19.95,\"paid\":true,\"items\":[\"red\",\"small\"]}";
+    private static final String VALUE =
+            "\"value\":{\"order\":12345,\"amount\":19.95,\"paid\":true,\"items\":[\"red\",\"small\"]}";
 
     /** Sends each kind of request once, so that the JVM loads its classes, and then runs the rounds. */
     void run(int rounds) {
@@ -64,7 +65,8 @@ record RehearsedHttp(String address) {
     /** Posts a body, or sends a GET if it is null. Returns the entity tag of the response, or "*". */
     private String send(String path, Map<String, String> headers, String body) {
         try {
-            var call = (HttpURLConnection) URI.create("http://" + address + path).toURL().openConnection(Proxy.NO_PROXY);
+            var call = (HttpURLConnection)
+                    URI.create("http://" + address + path).toURL().openConnection(Proxy.NO_PROXY);
             call.setReadTimeout(TIMEOUT_MS);
             call.setRequestProperty("Accept", "*/*");
             headers.forEach(call::setRequestProperty);
@@ -74,7 +76,8 @@ record RehearsedHttp(String address) {
                 call.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
             }
             int status = call.getResponseCode();
-            try (InputStream in = status < HttpURLConnection.HTTP_BAD_REQUEST ? call.getInputStream() : call.getErrorStream()) {
+            try (InputStream in =
+                    status < HttpURLConnection.HTTP_BAD_REQUEST ? call.getInputStream() : call.getErrorStream()) {
                 // A busy machine can cause other errors, but this one means that the request is outdated.
                 if (status == HttpURLConnection.HTTP_BAD_REQUEST) {
                     throw new IOException(path + ": " + new String(in.readAllBytes(), StandardCharsets.UTF_8));

@@ -1,10 +1,10 @@
 package io.braid.cli.rehearse;
 
-import java.util.Arrays;
-import java.util.Random;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -21,8 +21,12 @@ final class RehearsedLoad {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** Alternates between batch sizes and codecs so that the profiles cover all code paths. */
-    private static final List<Phase> PHASES =
-            List.of(new Phase(0, 1024, 2_000, "none"), new Phase(16 << 10, 1024, 4_000, "none"), new Phase(128 << 10, 1024, 4_000, "none"), new Phase(4 << 10, 100, 10_000, "lz4"), new Phase(4 << 10, 100, 10_000, "zstd"));
+    private static final List<Phase> PHASES = List.of(
+            new Phase(0, 1024, 2_000, "none"),
+            new Phase(16 << 10, 1024, 4_000, "none"),
+            new Phase(128 << 10, 1024, 4_000, "none"),
+            new Phase(4 << 10, 100, 10_000, "lz4"),
+            new Phase(4 << 10, 100, 10_000, "zstd"));
 
     /**
      * One phase of a round.
@@ -70,14 +74,15 @@ final class RehearsedLoad {
                 (int) TIMEOUT.toMillis(),
                 "max.block.ms",
                 TIMEOUT.toMillis(),
-"compression.type", turn.codec(),
+                "compression.type",
+                turn.codec(),
                 "batch.size",
                 turn.batchBytes(),
                 "linger.ms",
                 turn.batchBytes() == 0 ? 0 : 5);
         ByteArraySerializer bytes = new ByteArraySerializer();
         byte[] value = new byte[turn.recordBytes()];
-Random random = new Random(1);
+        Random random = new Random(1);
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(config, bytes, bytes)) {
             for (int i = 0; i < turn.records() && !failed; i++) {
                 // Random digits compress about as well as JSON does.

@@ -9,6 +9,7 @@ import io.braid.perf.measure.ProducerSettings;
 import io.braid.perf.measure.SendLatencies;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The loads of kafka-clients' producers. They throw if a record fails. Stateless. */
 final class Writes {
@@ -16,6 +17,12 @@ final class Writes {
 
     /** Returns the acknowledged MB/s of producers at full speed. Each has connected before its time starts. */
     static double mbPerS(ProducerSettings settings, LoadTopics topic, int size, int producers, int seconds) {
+        return mbPerS(settings, topic, size, producers, seconds, new LongAdder());
+    }
+
+    /** Also adds up the size of the values. */
+    static double mbPerS(
+            ProducerSettings settings, LoadTopics topic, int size, int producers, int seconds, LongAdder bytes) {
         DoubleAdder rate = new DoubleAdder();
         try (Driver driver = new Driver()) {
             for (int i = 0; i < producers; i++) {
@@ -28,6 +35,7 @@ final class Writes {
                             long startNs = System.nanoTime();
                             feed.fullSpeed(TimeUnit.SECONDS.toNanos(seconds), new SendLatencies());
                             feed.flush();
+                            bytes.add(feed.sent() * size);
                             rate.add(1e3 * feed.sent() * size / (System.nanoTime() - startNs));
                         }));
             }

@@ -63,7 +63,7 @@ public final class CoordinatorPartitions<C extends CoordinatorCore<R, Q>, R, Q e
             String topicName, ThreadTimer timer, int nodeId, Supplier<ClusterImage> image, Factory<C, R, Q> factory) {
         this.topicName = topicName;
         this.timer = timer;
-this.deadlines = new DeadlineTimer(timer, this::poll);
+        this.deadlines = new DeadlineTimer(timer, this::poll);
         this.nodeId = nodeId;
         this.image = image;
         this.factory = factory;
@@ -90,7 +90,7 @@ this.deadlines = new DeadlineTimer(timer, this::poll);
             if (shard.leader() == nodeId
                     && !led.containsKey(p)) { // keep the loaded state if only the leader epoch changed
                 CoordinatorPartition<C, R, Q> created = factory.create(topic.get(), p);
-created.useTimer(deadlines::runBy);
+                created.useTimer(deadlines::runBy);
                 led.put(p, created);
                 shardIds.put(p, shard.id());
                 created.start();
@@ -212,7 +212,7 @@ created.useTimer(deadlines::runBy);
                 one.poll(nowMs);
             } catch (RuntimeException e) {
                 LOG.error("event=coordinator_timer_failed topic={} partition={}", topicName, partition, e);
-deadlines.runBy(nowMs);
+                deadlines.runBy(nowMs);
             }
         });
     }

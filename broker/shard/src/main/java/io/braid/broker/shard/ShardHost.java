@@ -680,8 +680,8 @@ final class ShardHost {
 
     private void runTimers(long nowMs) {
         if (!replica.isSole() || !calls.isEmpty() || replica.commitLsn() < replica.nextLsn()) {
-thread.keepTicking();
-}
+            thread.keepTicking();
+        }
         inSync.withdraw(nowMs);
         deletions.tick();
         following.tick();
