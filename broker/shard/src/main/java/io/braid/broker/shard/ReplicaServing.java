@@ -54,8 +54,7 @@ final class ReplicaServing extends ShardComponent {
 
     /** Responds to a follower at the end of this poll, or later if the fetch waits for entries. */
     void add(ReplicaFetch fetch, ReplicaInterest interest, Executor reads, Consumer<FetchResult> response, long nowMs) {
-        if (host.offline()
-                || (!replica.leads() && fetch.fetchLsn() < host.following().gapEndLsn())) {
+        if (host.offline() || (!replica.leads() && needsGap(fetch))) {
             response.accept(replica.respond(fetch).failed(Errors.KAFKA_STORAGE_ERROR));
             return;
         }
@@ -65,6 +64,18 @@ final class ReplicaServing extends ShardComponent {
         }
         fetches.add(new Served(fetch, interest, reads, response));
         host.markDirty();
+    }
+
+    /** Returns whether the response depends on lost entries. They may include the start of an epoch that this log does not know. */
+    private boolean needsGap(ReplicaFetch fetch) {
+        long gapEndLsn = host.following().gapEndLsn();
+        return fetch.fetchLsn() < gapEndLsn
+                || (gapEndLsn > 0
+                        && !log.damage().areTablesComplete()
+                        && replica.respond(fetch)
+                                .divergence()
+                                .filter(end -> end.leaderEpoch() != fetch.lastEpoch() && end.endLsn() <= gapEndLsn)
+                                .isPresent());
     }
 
     /** Records a follower's position without responding. */

@@ -87,6 +87,7 @@ final class ElectionOperator extends Actor {
         } else if (best.isPresent()) {
             world.check(
                     copies.apply(shard.id()).seemsComplete(best.get())
+                            || shard.replicas().stream().anyMatch(copies.apply(shard.id())::hasForgottenEpochs)
                             || UncleanElections.isExpendable(newest.get(), shard),
                     "replicas combine their entries",
                     () -> "only several replicas together have all entries of " + shard);

@@ -168,6 +168,14 @@ final class SurvivingCopies extends Actor {
                         .isPresent();
     }
 
+    /** Returns whether a replica has lost only the starts of epochs, and cannot prove that another log's epochs are its own. */
+    boolean hasForgottenEpochs(int broker) {
+        return on(broker)
+                .filter(copy -> copy.damage().hasGap() && !copy.damage().areTablesComplete())
+                .filter(copy -> missingFrom(List.of(copy)).stream().allMatch(committed::startsEpoch))
+                .isPresent();
+    }
+
     /** Returns whether a leader reports corruption as beyond repair, after faults have destroyed every copy of an entry. */
     boolean isBeyondRepair(int leader) {
         return destroyed
