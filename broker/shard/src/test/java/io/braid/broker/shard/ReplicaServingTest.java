@@ -16,8 +16,8 @@ class ReplicaServingTest {
     /** Only the receiver knows epoch 3. Those entries are either divergent, or the ones that the donor has lost. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void logWithAGapTruncatesAnotherOnlyIfItKnowsTheEpochsOfTheGap(
-            boolean covered, @TempDir Path dir) throws Exception {
+    void logWithAGapTruncatesAnotherOnlyIfItKnowsTheEpochsOfTheGap(boolean covered, @TempDir Path dir)
+            throws Exception {
         try (ManualShard donor = new ManualShard(dir, 1);
                 ManualShard receiver = new ManualShard(dir, 2)) {
             write(donor, 0);
@@ -35,7 +35,15 @@ class ReplicaServingTest {
             }
             donor.reopen();
             ShardAssignment withoutIsr = new ShardAssignment(
-                    0, ShardImage.NO_LEADER, 6, 6, ManualShard.assignment(1, 6, 1, 2).replicas(), List.of(), 6, 2, -1);
+                    0,
+                    ShardImage.NO_LEADER,
+                    6,
+                    6,
+                    ManualShard.assignment(1, 6, 1, 2).replicas(),
+                    List.of(),
+                    6,
+                    2,
+                    -1);
             donor.assign(withoutIsr);
             receiver.assign(withoutIsr);
 

@@ -1,6 +1,7 @@
 package io.braid.simulation.run;
 
 import static io.braid.simulation.run.SharedSimulator.SIMULATOR;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -61,20 +62,23 @@ class PlantedBugTest {
     @ParameterizedTest
     @MethodSource("otherBugs")
     void otherBugIsCaught(String name) {
-        assertCaught(Bugs.named(name));
+        Bug bug = Bugs.named(name);
+        Outcome withoutBug = SIMULATOR.run(Plan.of(assertCaught(bug), bug.features(), Bug.NONE.name()));
+        assertThat(withoutBug.violation()).as(withoutBug.describe()).isNull();
     }
 
-    private static void assertCaught(Bug bug) {
+    /** Returns the first seed that fails. */
+    private static long assertCaught(Bug bug) {
         for (long seed = 0; seed < SEEDS; seed++) {
             Outcome outcome = SIMULATOR.run(Plan.of(seed, bug.features(), bug.name()));
             if (outcome.violation() != null) {
                 System.out.println(bug.name() + ", " + outcome.describe());
                 // An outdated probe fails with an exception, which proves nothing about the oracles.
                 if (outcome.simulatedMs() > 0 && outcome.violation().getCause() == null) {
-                    return;
+                    return seed;
                 }
             }
         }
-        fail("no oracle caught %s in %d seeds", bug.name(), SEEDS);
+        return fail("no oracle caught %s in %d seeds", bug.name(), SEEDS);
     }
 }
