@@ -54,7 +54,7 @@ public record Cursor(
 
     private static <T> Map<Integer, T> sortedCopy(Map<Integer, T> map) {
         if (map.size() != 1) {
-            return map.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(map));
+            return map.isEmpty() ? Map.of() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
         }
         Map.Entry<Integer, T> only = map.entrySet().iterator().next();
         return Map.of(only.getKey(), only.getValue());

@@ -38,6 +38,11 @@ final class CursorEpochs {
     private final Map<Integer, Integer> leaders = new TreeMap<>();
 
     private TopicImage topic;
+    /** The image from which {@link #topic} was taken, or null. */
+    private ClusterImage image;
+    /** The image against which all {@link #leaders} were last checked, or null. */
+    private ClusterImage checkedImage;
+
     private boolean truncated;
     private boolean changed;
 
@@ -101,14 +106,21 @@ final class CursorEpochs {
     }
 
     /** Returns whether the results since the previous call are invalid. Once true, it stays true for this read. */
+    @SuppressWarnings("ReferenceEquality")
     boolean leadersChanged() {
-        leaders.forEach((partition, epoch) -> changed |= epoch != currentEpoch(partition));
+        ClusterImage newest = cluster.image();
+        if (newest != checkedImage) {
+            checkedImage = newest;
+            leaders.forEach((partition, epoch) -> changed |= epoch != currentEpoch(partition));
+        }
         return changed;
     }
 
-    /** Returns the end of a cursor whose offsets this read has reached. */
+    /** Returns the end of a cursor whose offsets this read has reached. They must be in the order of their partitions. */
     String suffix(Map<Integer, Long> offsets) {
-        return text(positions(offsets, this::epochOf));
+        Map<Integer, Long> epochs = new LinkedHashMap<>(2 * offsets.size());
+        offsets.forEach((partition, offset) -> add(epochs, partition, new Position(offset, epochOf(partition))));
+        return epochsText(epochs);
     }
 
     /** Returns the ETag of an offset that this read has reached. */
@@ -122,11 +134,17 @@ final class CursorEpochs {
     /** Returns the end of a cursor. */
     String text(Map<Integer, Position> positions) {
         Map<Integer, Long> epochs = new LinkedHashMap<>();
-        positions.forEach((partition, position) -> {
-            if (position.hasEpoch()) {
-                epochs.put(partition, (long) position.epoch());
-            }
-        });
+        positions.forEach((partition, position) -> add(epochs, partition, position));
+        return epochsText(epochs);
+    }
+
+    private static void add(Map<Integer, Long> epochs, int partition, Position position) {
+        if (position.hasEpoch()) {
+            epochs.put(partition, (long) position.epoch());
+        }
+    }
+
+    private String epochsText(Map<Integer, Long> epochs) {
         if (packs(epochs)) {
             return "~" + PackedPositions.text(epochs);
         }
@@ -161,6 +179,7 @@ final class CursorEpochs {
     }
 
     private void reset() {
+        checkedImage = cluster.image();
         leaders.clear();
         truncated = false;
         changed = false;
@@ -183,14 +202,17 @@ final class CursorEpochs {
         return given.getOrDefault(partition, Position.NO_EPOCH);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private int currentEpoch(int partition) {
-        ClusterImage image = cluster.image();
-        if (image.isTopicInMemory(topic.id())) { // a move changes the epoch, but an event loop must not read the disk
-            topic = image.topic(topic.id()).orElse(topic);
+        ClusterImage newest = cluster.image();
+        // A move changes the epoch, but an event loop must not read the disk.
+        if (newest != image && newest.isTopicInMemory(topic.id())) {
+            image = newest;
+            topic = newest.topic(topic.id()).orElse(topic);
         }
         return partition >= topic.partitionCount()
                 ? Position.NO_EPOCH
-                : image.shard(topic.shardOf(partition))
+                : newest.shard(topic.shardOf(partition))
                         .filter(shard -> shard.leader() != ShardImage.NO_LEADER)
                         .map(shard -> topic.leaderEpoch(partition, shard.leaderEpoch()))
                         .orElse(Position.NO_EPOCH);

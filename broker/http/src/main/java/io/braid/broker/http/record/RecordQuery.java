@@ -265,12 +265,13 @@ record RecordQuery(
 
     /** Returns the offsets in the client's cursor. Unless the read scans, each selected partition has one. */
     Map<Integer, Long> offsets() {
-        if (scans()) {
-            return start.positions();
+        Map<Integer, Long> given = start.positions();
+        if (scans()
+                || (given.size() == selection.size() && given.keySet().stream().allMatch(selection::contains))) {
+            return given;
         }
         Map<Integer, Long> offsets = new TreeMap<>();
-        selection.stream()
-                .forEach(partition -> offsets.put(partition, start.positions().getOrDefault(partition, 0L)));
+        selection.stream().forEach(partition -> offsets.put(partition, given.getOrDefault(partition, 0L)));
         return offsets;
     }
 

@@ -106,9 +106,9 @@ final class RecordReading {
         if (!hasOffsets || source.topic().isView()) {
             return resolveAndRead();
         }
-        Map<Integer, Long> from = new TreeMap<>();
-        query.selection().stream()
-                .forEach(partition -> from.put(partition, start.positions().getOrDefault(partition, start.number())));
+        Map<Integer, Long> from = start.kind() == RecordQuery.StartKind.OFFSET
+                ? Map.of(query.selection().first(), start.number())
+                : query.offsets();
         continued = slot.flatMap(kept -> kept.take(from, query.epochs().suffix(from)))
                 .orElse(null);
         if (continued != null) {
