@@ -13,6 +13,7 @@ import io.braid.broker.operator.HealthIssues;
 import io.braid.image.ClusterImage;
 import io.braid.image.TopicImage;
 import io.braid.protocol.json.Fields;
+import io.braid.protocol.records.CommandId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,8 @@ public record ClusterRoutes(Cluster cluster, RecentTraffic history, String versi
         List<TopicImage> internal = Stream.of(
                         Topic.GROUP_METADATA_TOPIC_NAME,
                         Topic.TRANSACTION_STATE_TOPIC_NAME,
-                        Topic.SHARE_GROUP_STATE_TOPIC_NAME)
+                        Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+                        CommandId.CLAIMS_TOPIC)
                 .flatMap(name -> image.topic(name).stream())
                 .filter(TopicImage::internal)
                 .toList();

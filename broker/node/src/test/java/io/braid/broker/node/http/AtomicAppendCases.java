@@ -27,10 +27,16 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -504,7 +510,37 @@ abstract class AtomicAppendCases extends KeyCases {
                 .isEqualTo(412);
         ok(append(item(t, "a", "", 6), item(t, "c", "", 7)));
 
+        node.admin()
+                .createTopics(List.of(new NewTopic("view-of-hidden", Optional.empty(), Optional.empty())
+                        .configs(Map.of("view.of", t))))
+                .all()
+                .get();
+
         assertThat(uncommitted(t)).containsExactlyInAnyOrder("1", "2", "6", "7");
+        assertThat(uncommitted("view-of-hidden")).containsExactlyInAnyOrder("1", "2", "6", "7");
+        assertThat(shared(t, "6", "7")).containsExactlyInAnyOrder("1", "2", "6", "7");
+    }
+
+    /** Returns the values that Kafka's share consumer receives until it has the last ones. */
+    private List<String> shared(String topic, String... last) throws Exception {
+        var earliest =
+                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+        node.admin()
+                .incrementalAlterConfigs(
+                        Map.of(new ConfigResource(ConfigResource.Type.GROUP, topic), List.of(earliest)))
+                .all()
+                .get();
+        List<String> values = new ArrayList<>();
+        Map<String, Object> config =
+                Map.of("bootstrap.servers", node.bootstrap(), "group.id", topic, "fetch.max.wait.ms", 20);
+        try (var worker = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            worker.subscribe(List.of(topic));
+            Waits.await("the last records arrive").pollInSameThread().until(() -> {
+                worker.poll(Duration.ofMillis(20)).forEach(record -> values.add(record.value()));
+                return values.containsAll(List.of(last));
+            });
+        }
+        return values;
     }
 
     /** Reads a topic to its end with Kafka's default isolation level. */
