@@ -9,11 +9,9 @@ import io.braid.log.files.LogContext;
 import io.braid.log.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -58,16 +56,13 @@ public record GapFile(int ordinal, long firstLsn, long keptBytes, long fromLsn, 
         try {
             if (keptBytes > 0) {
                 Files.copy(path(context), file, StandardCopyOption.REPLACE_EXISTING);
+                DurableFiles.truncate(file, keptBytes);
             }
-            try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                out.truncate(keptBytes).position(keptBytes);
-                for (long lsn = fromLsn; lsn < endLsn; ) {
-                    if (out.position() > MAX_BYTES || !context.directory().hasSpace(Hole.MAX_BYTES)) {
-                        throw new IOException("there is no space for the entries from LSN " + lsn + " to " + endLsn);
-                    }
-                    lsn = appendAny(out, lsn, logTag, sources);
+            for (long lsn = fromLsn; lsn < endLsn; ) {
+                if (Files.size(file) > MAX_BYTES || !context.directory().hasSpace(Hole.MAX_BYTES)) {
+                    throw new IOException("there is no space for the entries from LSN " + lsn + " to " + endLsn);
                 }
-                out.force(true);
+                lsn = appendAny(file, lsn, logTag, sources);
             }
             if (keptBytes > 0) {
                 mendFrames(file, logTag);
@@ -79,7 +74,7 @@ public record GapFile(int ordinal, long firstLsn, long keptBytes, long fromLsn, 
         }
     }
 
-    private long appendAny(FileChannel out, long fromLsn, int logTag, List<IoFunction<Long, ByteBuffer>> sources)
+    private long appendAny(Path file, long fromLsn, int logTag, List<IoFunction<Long, ByteBuffer>> sources)
             throws IOException {
         CRC32C crc = new CRC32C();
         for (IoFunction<Long, ByteBuffer> source : sources) {
@@ -94,10 +89,7 @@ public record GapFile(int ordinal, long firstLsn, long keptBytes, long fromLsn, 
                 end += EntryHeader.paddedLength(entries, end);
             }
             if (lsn > fromLsn) {
-                ByteBuffer framed = Frames.around(entries.limit(end));
-                long position = out.position();
-                out.position(position + framed.limit());
-                DurableFiles.write(out, framed, position);
+                DurableFiles.overwrite(file, Files.size(file), Frames.around(entries.limit(end)));
                 return lsn;
             }
         }
