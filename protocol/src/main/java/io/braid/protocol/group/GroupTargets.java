@@ -32,7 +32,11 @@ public final class GroupTargets {
         this.group = group;
     }
 
-    /** @param topicId {@link Uuid#ZERO_UUID} if the requests use {@link #VERSION_WITH_NAMES} */
+    /**
+     * Adds a record that the group must pass.
+     *
+     * @param topicId {@link Uuid#ZERO_UUID} if the requests use {@link #VERSION_WITH_NAMES}
+     */
     public void add(String topic, Uuid topicId, int partition, long offset) {
         targets.merge(
                 new Partition(topic, partition),
