@@ -2,6 +2,8 @@ package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.braid.log.index.BatchLocation;
+import io.braid.log.entry.LostEntries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +71,25 @@ class CommitMarkTest {
         log.log.acceptLoss();
         log.reopen();
         assertThat(log.log.lostEntries()).isEmpty();
+    }
+
+    @Test
+    void corruptCommittedEntryIsNoTornWriteEvenWithoutTheFlushMark() throws IOException {
+        log.append(1, 1, 100);
+        log.append(2, 1, 100);
+        log.log.flusher().flush();
+        log.log.onCommitted(5);
+        log.nowMs += 10_000;
+        log.maintain();
+        BatchLocation at = log.log.contents().index().of(log.log.partitions(), log.row(1)).floor(0).orElseThrow();
+        FileCorruption.flip(log.log.segments().list().get(at.segment()).file().path(), at.position() + 70, 0);
+        Files.delete(log.path.resolve("shards/0/forced"));
+        log.corrupted = true;
+
+        log.kill(root.resolve("killed"));
+
+        assertThat(log.log.nextLsn()).isEqualTo(5);
+        assertThat(log.log.lostEntries()).get().extracting(LostEntries::fromLsn, LostEntries::toLsn).containsExactly(3L, 4L);
     }
 
     @Test

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers across restarts the LSN below which a log's entries were both committed and flushed. It is the content of the log's
- * {@link ExpectedFiles} marker, so it outlives the shard's directory. A lower value is still true, so raising it needs no fsync.
+ * {@link ExpectedFiles} marker, so it outlives the shard's directory. A lower value is still true, so no write waits for it. But after a
+ * power failure, it may be the only evidence that the last entries were lost rather than never flushed, so it is fsynced soon.
  *
  * <p>Layout, big-endian: int64 LSN, uint32 CRC32C of that LSN. Thread-safe.
  */
@@ -21,10 +22,15 @@ public final class CommitMark {
     private static final Logger LOG = LoggerFactory.getLogger(CommitMark.class);
     private static final int SIZE = Long.BYTES + Integer.BYTES;
     private static final long SAVE_INTERVAL_MS = 1000;
+    private static final long FORCE_INTERVAL_MS = 5000;
 
     private final Path file;
     private volatile long lsn;
-    private long polledMs; // Owned by the log's owner.
+
+    // Owned by the log's owner.
+    private long polledMs;
+    private long forcedMs;
+    private boolean unforced;
 
     public CommitMark(ExpectedFiles expected) throws IOException {
         file = expected.marker(ExpectedFiles.Kind.LOG);
@@ -39,19 +45,22 @@ public final class CommitMark {
 
     /** Raises the mark, and returns the job that saves it. Does nothing if it has done so within the last second. */
     public Optional<Runnable> poll(long safeLsn, long nowMs) {
-        if (safeLsn <= lsn || Math.abs(nowMs - polledMs) < SAVE_INTERVAL_MS) {
+        boolean mayForce = Math.abs(nowMs - forcedMs) >= FORCE_INTERVAL_MS;
+        if ((safeLsn <= lsn && !(unforced && mayForce)) || Math.abs(nowMs - polledMs) < SAVE_INTERVAL_MS) {
             return Optional.empty();
         }
         polledMs = nowMs;
-        lsn = safeLsn;
-        return Optional.of(this::save);
+        forcedMs = mayForce ? nowMs : forcedMs;
+        unforced = !mayForce;
+        lsn = Math.max(lsn, safeLsn);
+        return Optional.of(() -> save(mayForce));
     }
 
-    /** Raises and saves the mark. Blocks. */
+    /** Durably raises the mark. Blocks. */
     public void raise(long safeLsn) {
-        if (safeLsn > lsn) {
-            lsn = safeLsn;
-            save();
+        if (safeLsn > lsn || unforced) {
+            lsn = Math.max(lsn, safeLsn);
+            save(true);
         }
     }
 
@@ -63,9 +72,9 @@ public final class CommitMark {
         }
     }
 
-    private void save() {
+    private void save(boolean force) {
         try {
-            write(false);
+            write(force);
         } catch (IOException e) {
             LOG.debug("event=commit_mark_not_saved file={}", file, e);
         }

@@ -109,7 +109,7 @@ final class EntryReplay {
                 boolean more = scanner.search(nextLsn - 1);
                 long logPosition = LogPosition.of(segment.ordinal(), at);
                 boolean suspicious = more || step == EntryScanner.Step.INVALID || evidence.isBelowMark(logPosition);
-                if (!sealed && !(suspicious && evidence.covers(logPosition))) {
+                if (!sealed && !(suspicious && evidence.covers(logPosition, nextLsn))) {
                     if (more || step == EntryScanner.Step.INVALID) {
                         context.onUnsyncedTailLost(nextLsn, scanner.position() - at, "no valid entry at " + at);
                     }
@@ -117,7 +117,7 @@ final class EntryReplay {
                 }
                 if (!more) {
                     missingFrom = sealed && step == EntryScanner.Step.END ? null : new Missing(segment, at);
-                    return !sealed && !evidence.covers(LogPosition.of(segment.ordinal() + 1, 0) - 1);
+                    return !sealed && !evidence.covers(LogPosition.of(segment.ordinal() + 1, 0) - 1, nextLsn);
                 }
                 long lsn = scanner.lsn();
                 report.lost(nextLsn, lsn, segment.file().path(), at, "no valid entry" + held(segment, at, scanner));

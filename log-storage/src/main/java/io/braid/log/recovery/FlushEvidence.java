@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Determines how far a log is known to have been flushed, from the flush mark and the entry headers in unsealed files.
+ * Determines how far a log is known to have been flushed, from the flush mark, the commit mark and the entry headers in unsealed files.
  * The files are read lazily, because they matter only if recovery finds an entry missing. Used by one thread.
  */
 final class FlushEvidence {
@@ -18,12 +18,14 @@ final class FlushEvidence {
     private final List<Path> unsealed;
     private final int logTag;
     private final long forcedMark;
+    private final long committedLsn;
     private long forced;
     private boolean entriesRead;
 
-    FlushEvidence(LogFiles files, long forcedMark, List<Path> unsealed, int logTag) {
+    FlushEvidence(LogFiles files, long forcedMark, long committedLsn, List<Path> unsealed, int logTag) {
         this.files = files;
         this.forcedMark = forcedMark;
+        this.committedLsn = committedLsn;
         this.forced = forcedMark;
         this.unsealed = List.copyOf(unsealed);
         this.logTag = logTag;
@@ -34,9 +36,9 @@ final class FlushEvidence {
         return logPosition < forcedMark;
     }
 
-    /** Returns whether the log was flushed up to and including the byte at a {@link LogPosition}. */
-    boolean covers(long logPosition) throws IOException {
-        if (logPosition < forced) {
+    /** Returns whether the log was flushed up to and including the byte at a {@link LogPosition}, or the entry that is expected next. */
+    boolean covers(long logPosition, long nextLsn) throws IOException {
+        if (logPosition < forced || (nextLsn != EntryScanner.ANY_LSN && nextLsn < committedLsn)) {
             return true;
         }
         if (!entriesRead) {

@@ -8,6 +8,7 @@ import io.braid.log.disk.SegmentDeletedException;
 import io.braid.log.entry.EntryScanner;
 import io.braid.log.entry.LogPosition;
 import io.braid.log.entry.LostEntries;
+import io.braid.log.files.CommitMark;
 import io.braid.log.files.LogContext;
 import io.braid.log.files.LogFiles;
 import io.braid.log.index.CorruptIndexException;
@@ -182,7 +183,7 @@ public final class LogRecovery {
         loadCheckpoint();
         List<LogFiles.Unsealed> unsealed = files.unsealedSegments();
         List<Path> paths = unsealed.stream().map(LogFiles.Unsealed::path).toList();
-        FlushEvidence evidence = new FlushEvidence(files, forcedMark, paths, logTag);
+        FlushEvidence evidence = new FlushEvidence(files, forcedMark, new CommitMark(context.expected()).lsn(), paths, logTag);
         replay = new EntryReplay(context, logTag, tables, from, evidence, report);
         sealed.compacted(manifest);
         segments.archive(archived.archive().belowFrontier(), archived.archive().compacted());
