@@ -33,7 +33,7 @@ final class AbortedCommands {
                     && !BatchHeader.isControl(batches, at)
                     && aborted.contains(producerId, BatchHeader.baseOffset(batches, at));
             int kept = hidden ? BatchHeader.SIZE : size;
-            System.arraycopy(batches.array(), at, batches.array(), end, kept);
+            batches.put(end, batches, at, kept);
             if (hidden) {
                 BatchHeader.setUncompressed(batches, end, 0, kept);
             }
@@ -41,6 +41,6 @@ final class AbortedCommands {
             end += kept;
         }
         // The copy is as large as the bytes that the budget counts.
-        return FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.copiedBuffer(batches.array(), 0, end))));
+        return FetchedRecords.of(List.of(new FetchedRecords.Bytes(Unpooled.copiedBuffer(batches.limit(end)))));
     }
 }
