@@ -2,8 +2,8 @@ package io.braid.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.braid.log.index.BatchLocation;
 import io.braid.log.entry.LostEntries;
+import io.braid.log.index.BatchLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,12 @@ class CommitMarkTest {
         log.log.onCommitted(5);
         log.nowMs += 10_000;
         log.maintain();
-        BatchLocation at = log.log.contents().index().of(log.log.partitions(), log.row(1)).floor(0).orElseThrow();
+        BatchLocation at = log.log
+                .contents()
+                .index()
+                .of(log.log.partitions(), log.row(1))
+                .floor(0)
+                .orElseThrow();
         FileCorruption.flip(log.log.segments().list().get(at.segment()).file().path(), at.position() + 70, 0);
         Files.delete(log.path.resolve("shards/0/forced"));
         log.corrupted = true;
@@ -89,7 +94,10 @@ class CommitMarkTest {
         log.kill(root.resolve("killed"));
 
         assertThat(log.log.nextLsn()).isEqualTo(5);
-        assertThat(log.log.lostEntries()).get().extracting(LostEntries::fromLsn, LostEntries::toLsn).containsExactly(3L, 4L);
+        assertThat(log.log.lostEntries())
+                .get()
+                .extracting(LostEntries::fromLsn, LostEntries::toLsn)
+                .containsExactly(3L, 4L);
     }
 
     @Test

@@ -183,7 +183,8 @@ public final class LogRecovery {
         loadCheckpoint();
         List<LogFiles.Unsealed> unsealed = files.unsealedSegments();
         List<Path> paths = unsealed.stream().map(LogFiles.Unsealed::path).toList();
-        FlushEvidence evidence = new FlushEvidence(files, forcedMark, new CommitMark(context.expected()).lsn(), paths, logTag);
+        FlushEvidence evidence =
+                new FlushEvidence(files, forcedMark, new CommitMark(context.expected()).lsn(), paths, logTag);
         replay = new EntryReplay(context, logTag, tables, from, evidence, report);
         sealed.compacted(manifest);
         segments.archive(archived.archive().belowFrontier(), archived.archive().compacted());

@@ -59,6 +59,9 @@ public final class Cluster {
     /** Whether a fault has ever corrupted records. */
     public boolean recordsCorrupted;
 
+    /** Multiplies the frequency of deleted directories, late mounts and corrupt records. */
+    public int dataFaultFactor = 1;
+
     private Admin admin;
     private ClusterImage image;
 

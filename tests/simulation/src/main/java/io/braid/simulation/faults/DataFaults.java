@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Deleted shard directories, late mounts and corrupt records. They strike any replica at any time, and no operator repairs them. */
 public final class DataFaults extends Actor implements Workload {
@@ -37,26 +38,28 @@ public final class DataFaults extends Actor implements Workload {
     @Override
     public List<Action> actions() {
         Outages outages = new Outages(cluster);
-        return List.of(
-                outages.overlapping("delete shard directories", 4, (machine, random) -> {
-                    if (random.oneIn(2)) {
-                        shutDown(machine, random);
-                    }
-                    return deleteShards(machine, random);
-                }),
-                outages.lastToStop("delete the last in-sync replica", 3, this::deleteShards),
-                outages.overlapping("late mount", 4, (machine, random) -> {
-                    shutDown(machine, random);
-                    return unmount(machine, random);
-                }),
-                outages.lastToStop("late mount of the last in-sync replica", 3, this::unmount),
-                outages.lastToStop("corrupt the last in-sync replica", 3, this::corruptRecords),
-                outages.lastToStop("delete a segment of the last in-sync replica", 3, this::deleteSegment),
-                outages.overlapping("corrupt cached records", 10, this::corruptRecords),
-                outages.overlapping("corrupt stored records", 4, (machine, random) -> {
-                    shutDown(machine, random);
-                    return corruptRecords(machine, random);
-                }));
+        return Stream.of(
+                        outages.overlapping("delete shard directories", 4, (machine, random) -> {
+                            if (random.oneIn(2)) {
+                                shutDown(machine, random);
+                            }
+                            return deleteShards(machine, random);
+                        }),
+                        outages.lastToStop("delete the last in-sync replica", 3, this::deleteShards),
+                        outages.overlapping("late mount", 4, (machine, random) -> {
+                            shutDown(machine, random);
+                            return unmount(machine, random);
+                        }),
+                        outages.lastToStop("late mount of the last in-sync replica", 3, this::unmount),
+                        outages.lastToStop("corrupt the last in-sync replica", 3, this::corruptRecords),
+                        outages.lastToStop("delete a segment of the last in-sync replica", 3, this::deleteSegment),
+                        outages.overlapping("corrupt cached records", 10, this::corruptRecords),
+                        outages.overlapping("corrupt stored records", 4, (machine, random) -> {
+                            shutDown(machine, random);
+                            return corruptRecords(machine, random);
+                        }))
+                .map(one -> new Action(one.name(), cluster.dataFaultFactor * one.weight(), one.body()))
+                .toList();
     }
 
     private static void shutDown(Machine machine, SeededRandom random) throws Exception {

@@ -26,11 +26,11 @@ public final class DamageBugs {
                     "an election does not wait for a broker that has started without its volume",
                     SHARD + "AssignedShards.lacksDirectoryOf",
                     false),
-            skipping(
+            rare(skipping(
                     "tail-not-copied",
                     "a shard waits for an operator if its newest log has a gap",
                     REPLICATION + "TailCopies.start",
-                    null),
+                    null)),
             skipping(
                     "one-replica-suffices",
                     "min.insync.replicas defaults to 1 with three replicas",
@@ -41,21 +41,21 @@ public final class DamageBugs {
                     "acks=all does not wait for an fsync",
                     SHARD + "replica.RequiredFlush.requireAll",
                     null),
-            new Bug("corrupt-batch-served", "a broker trusts the batches in its page cache", "none", cluster -> {
+            rare(new Bug("corrupt-batch-served", "a broker trusts the batches in its page cache", "none", cluster -> {
                 Probes.skip(LOG + "read.BatchRun.checkBatch", null);
                 Probes.skip(LOG + "read.BatchRun.checkOnDisk", null);
-            }),
+            })),
             skipping("no-repair", "a corrupt replica is never repaired", REPLICATION + "ReplicaRepair.poll", null),
             skipping(
                     "no-patches",
                     "a corrupt replica is replaced only as a whole, which needs a replica without any corruption",
                     REPLICATION + "ReplicaRepair.patch",
                     CompletableFuture.completedFuture(false)),
-            skipping(
+            rare(skipping(
                     "no-replacement",
                     "a replica stays corrupt if no single batch can repair it",
                     REPLICATION + "ReplicaRepair.replace",
-                    null),
+                    null)),
             skipping("no-scrub", "only reads find corruption", LOG + "LogScrub.step", false),
             skipping(
                     "corrupt-copy-installed",
@@ -64,6 +64,15 @@ public final class DamageBugs {
                     null));
 
     private DamageBugs() {}
+
+    /** Adds more data faults, because the usual rate does not expose the bug in a few dozen seeds. */
+    private static Bug rare(Bug bug) {
+        return new Bug(
+                bug.name(),
+                bug.description(),
+                bug.features(),
+                bug.plant().andThen(cluster -> cluster.dataFaultFactor = 4));
+    }
 
     private static Bug skipping(String name, String description, String target, Object result) {
         return new Bug(name, description, "none", cluster -> Probes.skip(target, result));
