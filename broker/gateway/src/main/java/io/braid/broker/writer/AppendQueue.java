@@ -4,6 +4,7 @@ import io.braid.broker.data.DataService;
 import io.braid.broker.data.Sender;
 import io.braid.broker.data.Write;
 import io.braid.broker.data.WriteResult;
+import io.braid.controller.MetadataVersion;
 import io.braid.image.ClusterImage;
 import io.braid.image.ShardImage;
 import io.braid.protocol.keys.KeyCondition;
@@ -160,7 +161,7 @@ final class AppendQueue {
     }
 
     private boolean acceptsKeyLists() {
-        return images.get().metadataVersion() >= KeyRequirement.FIRST_LEVEL;
+        return images.get().metadataVersion() >= MetadataVersion.ATOMIC_APPENDS;
     }
 
     private void enqueue(Batch batch) {

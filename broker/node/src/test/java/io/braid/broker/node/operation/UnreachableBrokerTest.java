@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UnreachableBrokerTest {
     @Test
     void listingsNameTheBrokerThatDoesNotRespond(@TempDir Path data) throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket silent = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
                 TestCluster<TestNode> cluster = TestCluster.inThisJvm(data, 3, "shards.per.pool", "3")) {
             cluster.createTopic("t", 3, Map.of());
             cluster.stop(3);
