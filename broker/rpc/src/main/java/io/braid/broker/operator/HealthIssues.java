@@ -107,10 +107,11 @@ public final class HealthIssues {
                     "start the brokers that host them; run braid shards describe to list the replicas"));
         }
         if (!behind.isEmpty()) {
-            issues.add(Alert.SHARDS_UNDER_REPLICATED.issue(
-                    "shards " + SimilarIssues.ids(behind, MAX_LISTED_IDS),
-                    "under-replicated shards: " + behind.size(),
-                    "no action is needed once the lagging brokers have caught up"));
+            issues.add(
+                    Alert.SHARDS_UNDER_REPLICATED.issue(
+                            "shards " + SimilarIssues.ids(behind, MAX_LISTED_IDS),
+                            "under-replicated shards: " + behind.size(),
+                            "if the replicas do not catch up, run braid shards describe to find their brokers, and check the links to them"));
         }
     }
 

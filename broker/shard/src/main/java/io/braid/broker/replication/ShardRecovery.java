@@ -119,7 +119,7 @@ public final class ShardRecovery implements Component {
                                 "shard " + one.getKey(),
                                 "the shard waits for an election, because "
                                         + one.getValue().reason(),
-                                "if that data is gone for good, compare the logs with braid shards replicas "
+                                "start any of its brokers that is down; only if that data is gone for good, compare the logs with braid shards replicas "
                                         + one.getKey() + ", and continue with braid shards elect " + one.getKey()
                                         + " --unclean"))
                         .toList());
