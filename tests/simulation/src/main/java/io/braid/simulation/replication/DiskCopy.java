@@ -2,6 +2,8 @@ package io.braid.simulation.replication;
 
 import io.braid.log.SharedLog;
 import io.braid.log.damage.LogDamage;
+import io.braid.log.table.PartitionKey;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -110,6 +112,18 @@ final class DiskCopy {
     /** Returns the end of the entries that have certainly survived, unless they are corrupt. */
     long safeLsn() {
         return Math.min(safeLsn, possibleLsn());
+    }
+
+    /** Returns whether compaction has removed or shortened a batch. Call it only while the node serves. */
+    boolean hasCompacted(CommittedLog.Batch batch) throws IOException {
+        PartitionKey key = PartitionKey.of(batch.topicId(), batch.partition());
+        long offset = batch.records().baseOffset();
+        return offset < log.contents().segments().compacted().endOffset(key.idMsb(), key.idLsb(), key.partition())
+                && log.repairs()
+                        .batchAt(key, offset)
+                        .get()
+                        .filter(copy -> copy.remaining() == batch.records().sizeInBytes())
+                        .isEmpty();
     }
 
     /** Returns a test for the entries that the disk may have intact. */

@@ -64,6 +64,7 @@ final class ElectionOperator extends Actor {
                     waits.remove(shard);
                     continue;
                 }
+                copies.apply(shard.id()).excuseCompacted(shard.leader());
                 if (waits.containsKey(shard) && world.nowMs() - waits.get(shard).sinceMs > TIMEOUT_MS) {
                     elect(shard, copies.apply(shard.id()).best(shard), random);
                 } else if (UncleanElections.isExpendable(newest.get(), shard)

@@ -7,10 +7,13 @@ import io.braid.simulation.cluster.Actor;
 import io.braid.simulation.cluster.Cluster;
 import io.braid.simulation.cluster.Machine;
 import io.braid.simulation.kernel.SimProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
@@ -181,6 +184,26 @@ final class SurvivingCopies extends Actor {
         return destroyed
                 && unmounted.isEmpty()
                 && on(leader).filter(copy -> copy.damage().isBeyondRepair()).isPresent();
+    }
+
+    /** Excuses the batches that a leader cannot repair, because the other replicas have compacted them. Call it only while all serve. */
+    void excuseCompacted(int leader) {
+        Optional<DiskCopy> damaged = on(leader).filter(copy -> copy.damage().isBeyondRepair());
+        for (long lsn : damaged.map(DiskCopy::corruptLsns).orElse(Set.of())) {
+            Optional<CommittedLog.Batch> batch = committed.batchAt(lsn);
+            List<DiskCopy> holders = mounted.values().stream()
+                    .filter(copy -> copy.entries().test(lsn))
+                    .toList();
+            try {
+                boolean gone = batch.isPresent() && !holders.isEmpty() && unmounted.isEmpty();
+                for (DiskCopy holder : holders) {
+                    gone = gone && holder.hasCompacted(batch.get());
+                }
+                excuse(gone ? List.of(lsn) : List.of());
+            } catch (IOException | UncheckedIOException e) {
+                // A replica is being reopened, so the next call decides.
+            }
+        }
     }
 
     /** Describes the corruption that the replicas have not repaired yet. */
