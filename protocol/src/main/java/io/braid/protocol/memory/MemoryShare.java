@@ -48,7 +48,7 @@ public enum MemoryShare {
     TOPIC_CACHE(POOLED, "Cached topics, as part of the metadata", fraction(1, 10)),
     SCHEMAS(POOLED, "Schemas, as part of the metadata", percent(MemoryShare.SCHEMAS_PERCENT)),
     FETCH_SESSIONS(POOLED, "Fetch sessions and share sessions", percent(35)),
-    STATE_CACHE(POOLED, "Cached partitions and producers", percent(25)),
+    STATE_CACHE(POOLED, "Cached partitions, producers and key indexes", percent(25)),
     COORDINATORS(POOLED, "Groups, offsets, queues and transactional ids", percent(25)),
 
     SORTED_WINDOWS(SOFT, "Order of the batches in merged segments", fraction(1, 16)),

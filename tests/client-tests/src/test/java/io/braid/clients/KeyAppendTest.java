@@ -516,14 +516,14 @@ class KeyAppendTest {
 
     @Test
     void appendFailsWithTheReasonUnlessTheTopicIsIndexed() throws Exception {
-        cluster.createTopic("plain", 1, Map.of());
+        cluster.createTopic("unindexed", 1, Map.of());
 
-        assertThatThrownBy(() -> producer.sendIfAbsent(record("plain", "k")).get())
+        assertThatThrownBy(() -> producer.sendIfAbsent(record("unindexed", "k")).get())
                 .hasMessageContaining("key.index=true");
-        assertThatThrownBy(() -> producer.sendIfAbsent(List.of(record("plain", "k"), record("plain", "j")))
+        assertThatThrownBy(() -> producer.sendIfAbsent(List.of(record("unindexed", "k"), record("unindexed", "j")))
                         .get())
                 .hasMessageContaining("record 1 differs");
-        assertThatThrownBy(() -> producer.sendIfVersionIs("7", record("plain", "k")))
+        assertThatThrownBy(() -> producer.sendIfVersionIs("7", record("unindexed", "k")))
                 .hasMessageContaining("'7' is not a key version");
     }
 

@@ -42,6 +42,9 @@ record RequestShape(String path, String type, List<RequestShape> fields) {
             "signed:broker_id string:topic list:keys string:key end signed:partition boolean:backward signed:timestamp"
                     + " uuid:topic list:offsets varint:index varint:offset end list:epochs varint:index varint:epoch end"
                     + " signed:count signed:max_bytes",
+            "changes",
+            "list:changes string:topic string:key boolean:if_version boolean:if_exists list:records present:value"
+                    + " string:value list:headers string:key boolean:value end signed:timestamp end end",
             "matches",
             "string:regex " + RANGES + " string:after varint:from signed:count",
             "locate",
