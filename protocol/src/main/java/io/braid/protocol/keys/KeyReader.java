@@ -32,6 +32,7 @@ public final class KeyReader<T> {
     private final Transport transport;
     private final long deadlineMs;
     private final CompletableFuture<T> result = new CompletableFuture<>();
+    private KeyReadException lastFailure;
 
     private KeyReader(LeaderRounds<T> read, Transport transport, long timeoutMs) {
         this.read = read;
@@ -94,13 +95,14 @@ public final class KeyReader<T> {
         } else if (step instanceof LeaderRounds.Failed failed) {
             result.completeExceptionally(failed.cause());
         } else if (step instanceof LeaderRounds.Retry retry) {
+            lastFailure = retry.cause();
             if (leftMs <= 0) {
-                take(read.onTimeout(retry.cause()));
+                take(read.onTimeout(lastFailure));
             } else {
                 transport.schedule(Math.min(retry.delayMs(), leftMs), () -> run(this::askLikelyLeaders));
             }
         } else if (leftMs <= 0) {
-            take(read.onTimeout(new KeyReadException(Errors.REQUEST_TIMED_OUT, "the read by key timed out")));
+            take(read.onTimeout(lastFailure != null ? lastFailure : new KeyReadException(Errors.REQUEST_TIMED_OUT, "the read by key timed out")));
         } else {
             // A task keeps the stack flat, and lets the event loop serve others between synchronous rounds.
             transport.schedule(0, () -> run(() -> ask(((LeaderRounds.Ask) step).brokers())));
