@@ -94,7 +94,7 @@ class OutageReportsTest {
     private void checkTransactions(String id) throws Exception {
         awaitCommand("transactions list", 1, id + " state=Ongoing", "the list is incomplete");
         awaitCommand("transactions describe " + id, 0, "state=Ongoing", "  t-", "  (unavailable shard)-");
-        assertThat(get("transactions")).contains(id, "a coordinator partition has no leader");
+        assertThat(get("transactions")).contains(id, "a coordinator partition has no reachable leader");
         assertThat(get("transactions/" + id)).contains("\"partitions\":2", "incomplete");
         try (RawConnection client = new RawConnection(cluster.node(1))) {
             ListTransactionsResponseData listed =

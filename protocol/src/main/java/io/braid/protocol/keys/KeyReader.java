@@ -102,7 +102,10 @@ public final class KeyReader<T> {
                 transport.schedule(Math.min(retry.delayMs(), leftMs), () -> run(this::askLikelyLeaders));
             }
         } else if (leftMs <= 0) {
-            take(read.onTimeout(lastFailure != null ? lastFailure : new KeyReadException(Errors.REQUEST_TIMED_OUT, "the read by key timed out")));
+            take(read.onTimeout(
+                    lastFailure != null
+                            ? lastFailure
+                            : new KeyReadException(Errors.REQUEST_TIMED_OUT, "the read by key timed out")));
         } else {
             // A task keeps the stack flat, and lets the event loop serve others between synchronous rounds.
             transport.schedule(0, () -> run(() -> ask(((LeaderRounds.Ask) step).brokers())));
