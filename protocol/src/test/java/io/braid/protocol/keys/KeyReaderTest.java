@@ -65,6 +65,23 @@ class KeyReaderTest {
     }
 
     @Test
+    void timeoutNamesTheFailureThatCausedTheRetries() {
+        for (int seed = 0; seed < 100; seed++) {
+            Brokers brokers = new Brokers(seed);
+            brokers.faults = (request, response) -> {
+                brokers.nowMs += brokers.random.nextInt(5_000);
+                return response.broker() == 2
+                        ? new ReadKeysResponse(Errors.KAFKA_STORAGE_ERROR, "offsets 1..1 are corrupt", -1, 0)
+                        : response;
+            };
+
+            assertThatThrownBy(() -> brokers.read(KeyQuery.history("t", key(0), 1), false))
+                    .as("seed %d", seed)
+                    .hasMessageContaining("offsets 1..1");
+        }
+    }
+
+    @Test
     void manyKeysGetAPrefixOfTheirLatestRecords() {
         for (int seed = 0; seed < 500; seed++) {
             Brokers brokers = new Brokers(seed);
